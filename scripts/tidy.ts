@@ -20,7 +20,7 @@ const LAYERS: Readonly<Record<string, string>> = {
   executor: "core shared io blocks net shuffle calls slot pool inspect",
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
-  sql: "base types logical planner task analysis spark sources expression frame execution api",
+  sql: "base types logical planner task analysis spark sources expression frame execution incremental api",
   streaming: "core checkpoint state operators sources sinks records kafka query",
 };
 

@@ -33,6 +33,8 @@ interface CallingQuery {
 export interface PostgresSink<T> {
   /** The sink can also write a table of `volley/streaming`. */
   readonly acceptsTables?: true;
+  /** @internal See `Sink` in `volley/streaming`. */
+  readonly storesExactValues?: true;
   /** Writes one batch, unless the query has already committed it to the table. */
   addBatch(rdd: RDD<T>, batchId: number, query: CallingQuery): Promise<void>;
 }
@@ -65,6 +67,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
   const checkedRuns = new WeakSet<AbortSignal>();
   return {
     acceptsTables: true,
+    storesExactValues: true,
     async addBatch(rdd, batchId, query) {
       if (query?.queryId === undefined)
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");

@@ -42,6 +42,7 @@ export {
   varPop,
   varSamp,
 } from "./api/aggregate-functions.js";
+export { BaseDataFrame, type Columns, type Selected, type Selection, type Unnested } from "./api/base-data-frame.js";
 export {
   aggregate,
   exists,
@@ -74,17 +75,12 @@ export {
   WindowSpec,
 } from "./api/column.js";
 export {
-  type Columns,
+  type BatchKind,
   DataFrame,
-  GroupedData,
-  PivotedData,
   type RowOptions,
   type RowWith,
   type SameColumns,
-  type Selected,
-  type Selection,
   type UnitedByName,
-  type Unnested,
   type Widened,
 } from "./api/data-frame.js";
 export {
@@ -121,6 +117,7 @@ export {
   tryToTimestamp,
   unixTimestamp,
   weekOfYear,
+  window,
   year,
 } from "./api/date-functions.js";
 export {
@@ -148,7 +145,15 @@ export {
   Window,
   when,
 } from "./api/functions.js";
+export { GroupedData, PivotedData } from "./api/grouped-data.js";
 export { Identifier, identifier } from "./api/identifier.js";
+/** @internal For `volley/streaming`. */
+export {
+  IncrementalDataFrame,
+  type IncrementalStep,
+  type StreamInput,
+  type StreamOutput,
+} from "./api/incremental-data-frame.js";
 export {
   type Assignments,
   type ClauseOptions,
@@ -252,6 +257,8 @@ export {
 } from "./api/reader.js";
 export type {
   ColumnName,
+  FrameKind,
+  FrameOf,
   Joined,
   JoinedQualifiers,
   JoinKind,

@@ -1,17 +1,20 @@
-import { type AsyncOptions, type RDD, VolleyContext } from "volley";
+import { type AsyncOptions, type RDD, type RowSchema, VolleyContext } from "volley";
 import { CallSite, checkOptions, type RddLike, userFunctionError } from "volley/extend";
 import { checkAsyncOptions, mapValuesAsync, parseDuration, requireAnyFunction, showValue } from "volley/internal";
+import type { Row, RowOf, Schema, SqlSession, StoredAs } from "volley/sql";
 import { invalidArgument, requireOneOf, requireText } from "./core/arguments.js";
-import { type Duration, parsePositiveDuration } from "./core/duration.js";
+import type { Duration } from "./core/duration.js";
+import { type StreamingDataFrame, streamingFrame } from "./frames/streaming-data-frame.js";
 import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";
-import { deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
-import type { RowFunction, Timed } from "./operators/event-time.js";
+import { afterDelay, deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
+import { assignEventTime, type RowFunction, type Timed } from "./operators/event-time.js";
 import { intervalJoin } from "./operators/join.js";
 import type { TableRow } from "./operators/table-changes.js";
 import { tableJoin } from "./operators/table-join.js";
 import { requireOrder } from "./query/row-order.js";
-import { planStream, type SourceNode, type StreamNode, withoutEventTime } from "./query/stream-plan.js";
+import { type Parents, type SourceNode, type StreamNode, withoutEventTime } from "./query/stream-plan.js";
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
+import { parseWatermarkOptions, type WatermarkOptions } from "./query/watermark-options.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
 import { CustomSourceAdapter } from "./sources/custom-source.js";
 import { returnedRdd } from "./sources/returned-rdd.js";
@@ -38,26 +41,6 @@ export interface TableJoinOptions<T, K> {
   readonly key: (row: T) => K | null | undefined;
   /** "left" also emits `[row, undefined]` if the table does not have the key. The default is "inner". */
   readonly joinType?: "inner" | "left" | undefined;
-}
-
-/** The options of `withWatermark`. */
-export interface WatermarkOptions {
-  /**
-   * After this much processing time without rows, this input no longer holds back the query's watermark, and a Kafka
-   * partition no longer holds back this input's. By default, a partition is idle after a minute, and an input never.
-   */
-  readonly idleTimeout?: Duration | undefined;
-  /**
-   * A row whose event time is further ahead of the clock does not move the watermark, and causes a warning. It is
-   * processed like any other row. The default is one day, and Infinity removes the bound.
-   */
-  readonly maxAhead?: Duration | undefined;
-  /**
-   * Once all inputs with event time have been caught up and silent for this long, the watermark follows the clock at the
-   * distance of the delay, so that the last windows close. An outage of a source is not silence. By default, only rows
-   * move the watermark.
-   */
-  readonly advanceWhenIdle?: Duration | undefined;
 }
 
 /** One node per source object, so that a query reads a source once even if it was passed to `readStream` twice. */
@@ -176,7 +159,7 @@ export class DataStream<T> {
       returnsInputRows: true,
       parents: hasEventTime ? nodes : nodes.map(withoutEventTime),
       delayMs: hasEventTime ? Math.max(...delays) : undefined,
-      apply: (...rdds) => this.#context.union(rdds),
+      apply: (rdds) => this.#context.union([...rdds]),
     });
   }
 
@@ -189,7 +172,7 @@ export class DataStream<T> {
    */
   transform<U>(f: (rdd: RDD<T>) => RddLike<U> | PromiseLike<RddLike<U>>): DataStream<U> {
     requireAnyFunction(f, "transform");
-    const apply = async (rdd: RDD<unknown>) => {
+    const apply = async ([rdd]: Parents) => {
       let result: unknown;
       try {
         result = await f(rdd as RDD<T>);
@@ -224,19 +207,15 @@ export class DataStream<T> {
    */
   withWatermark(eventTime: (row: T) => number | Date, delay: Duration, options: WatermarkOptions = {}): DataStream<T> {
     requireAnyFunction(eventTime, "withWatermark");
-    checkOptions(options, "withWatermark", ["idleTimeout", "maxAhead", "advanceWhenIdle"]);
-    const { idleTimeout, advanceWhenIdle, maxAhead = "1 day" } = options;
-    const optional = (duration: Duration | undefined, name: string) =>
-      duration === undefined ? undefined : parsePositiveDuration(duration, `withWatermark: ${name}`);
+    const settings = parseWatermarkOptions(delay, options);
     return this.#derive({
+      ...settings,
       kind: "watermark",
       parents: [withoutEventTime(this.#node)],
-      eventTime: eventTime as RowFunction,
-      site: new CallSite("withWatermark"),
-      delayMs: parseDuration(delay, "withWatermark"),
-      idleTimeoutMs: optional(idleTimeout, "idleTimeout"),
-      advanceWhenIdleMs: optional(advanceWhenIdle, "advanceWhenIdle"),
-      maxAheadMs: maxAhead === Number.POSITIVE_INFINITY ? maxAhead : parseDuration(maxAhead, "withWatermark: maxAhead"),
+      assign(rows, observer) {
+        const assign = assignEventTime.bind(undefined, eventTime as RowFunction, observer);
+        return settings.site.attribute(() => rows.mapPartitionsWithIndex(assign) as RDD<unknown>);
+      },
     });
   }
 
@@ -267,7 +246,7 @@ export class DataStream<T> {
   dropDuplicatesWithinWatermark(key: (row: T) => unknown): DataStream<T> {
     requireAnyFunction(key, "dropDuplicatesWithinWatermark");
     const { delayMs } = this.#node;
-    const operator = deduplicateWithinWatermark(key as RowFunction, delayMs ?? 0);
+    const operator = deduplicateWithinWatermark(key as RowFunction, afterDelay.bind(undefined, delayMs ?? 0));
     return this.#derive({
       kind: "stateful",
       site: new CallSite("dropDuplicatesWithinWatermark"),
@@ -305,7 +284,7 @@ export class DataStream<T> {
       parents: [tableInput],
       delayMs: undefined,
       tableInput,
-      apply: (rdd) => site.attribute(() => rdd.map(toTableRow as never)),
+      apply: ([rdd]) => site.attribute(() => rdd.map(toTableRow as never)),
     });
   }
 
@@ -378,6 +357,42 @@ export class DataStream<T> {
   }
 
   /**
+   * Returns the rows as a streaming DataFrame with the output of a zod schema. The query fails with `INVALID_DATA` if the
+   * schema rejects a row. The result has no event time, until `withWatermark` names a column.
+   *
+   * @experimental
+   */
+  toDF<Output>(session: SqlSession, schema: RowSchema<Output>): StreamingDataFrame<Output>;
+  /**
+   * Returns a streaming DataFrame of objects, with the columns of the schema. As in `createDataFrame`, a value that does not
+   * fit its type is `INVALID_DATA`, and other fields are left out.
+   *
+   * @example lines.map((value) => ({ value })).toDF(session, { value: "varchar" })
+   * @experimental
+   */
+  toDF<const S extends Schema>(session: SqlSession, schema: S): StreamingDataFrame<RowOf<S>>;
+  /**
+   * Like that, with a schema in Spark's DDL. The type argument is not checked.
+   *
+   * @experimental
+   */
+  toDF<U = Row>(session: SqlSession, schema: string): StreamingDataFrame<U>;
+  /**
+   * Takes the columns from the source: a Delta table, Parquet files that exist already, or files with a schema.
+   *
+   * @experimental
+   */
+  toDF(session: SqlSession): StreamingDataFrame<StoredAs<T>>;
+  toDF(session: SqlSession, schema?: unknown): unknown {
+    const stream = {
+      context: this.#context,
+      node: withoutEventTime(this.#node),
+      derive: (node: StreamNode) => this.#derive(node),
+    };
+    return streamingFrame(stream, session, schema);
+  }
+
+  /**
    * Starts a query that writes this stream to a sink, or continues the query that `checkpointLocation` describes.
    *
    * @throws INVALID_ARGUMENT if an operator lacks `withWatermark`, or cannot run in the output mode
@@ -388,8 +403,7 @@ export class DataStream<T> {
    * @see Spark's DataStreamWriter.start
    */
   async writeStream(options: WriteStreamOptions<T>): Promise<StreamingQuery> {
-    const settings = parseWriteOptions(options);
-    return startQuery(this.#context, planStream(this.#node, settings.outputMode), settings);
+    return startQuery(this.#context, this.#node, parseWriteOptions(options));
   }
 
   #joinTable<K, V, U>(table: StreamTable<K, V> | LookupTable<K, V>, options: TableJoinOptions<T, K>): DataStream<U> {
@@ -426,7 +440,7 @@ export class DataStream<T> {
     const create = (delayMs === undefined ? plain : timed) as (rdd: RDD<unknown>) => RDD<unknown>;
     // The RDDs are created for each batch, when the user's call is no longer on the stack.
     const site = new CallSite("stream");
-    const apply = (rdd: RDD<unknown>) => site.attribute(() => create(rdd));
+    const apply = ([rdd]: Parents) => site.attribute(() => create(rdd));
     return this.#derive({
       kind: "stateless",
       keepsPartitions: true,

@@ -11,8 +11,13 @@ export {
   type JoinOptions,
   readStream,
   type TableJoinOptions,
-  type WatermarkOptions,
 } from "./data-stream.js";
+export type {
+  FrameDestination,
+  StreamingDataFrame,
+  StreamKind,
+  WriteFrameOptions,
+} from "./frames/streaming-data-frame.js";
 export type { KafkaConnectionOptions, KafkaTlsOptions } from "./kafka/connection-options.js";
 export { type KafkaMessage, type KafkaSinkOptions, kafkaSink } from "./kafka/kafka-sink.js";
 export { type KafkaSourceOptions, kafkaSource } from "./kafka/kafka-source.js";
@@ -25,6 +30,7 @@ export type { OutputMode } from "./operators/stateful-operator.js";
 export type { KeyTotal, WindowTotal } from "./operators/totals.js";
 export type { StreamingQueryProgress } from "./query/progress.js";
 export type { StreamingQuery } from "./query/streaming-query.js";
+export type { WatermarkOptions } from "./query/watermark-options.js";
 export type { Trigger, WriteStreamOptions } from "./query/write-options.js";
 export { type ReadStateOptions, readState } from "./read-state.js";
 export type { KafkaFormat, KafkaSinkFormat } from "./records/formats.js";

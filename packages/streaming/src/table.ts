@@ -7,7 +7,7 @@ import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { RowFunction } from "./operators/event-time.js";
 import { lastValues, mergedChanges } from "./operators/table-changes.js";
-import { planStream, type StreamNode, type TableLoader } from "./query/stream-plan.js";
+import type { Parents, StreamNode, TableLoader } from "./query/stream-plan.js";
 import { type StreamingQuery, startQuery } from "./query/streaming-query.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
 
@@ -72,7 +72,7 @@ export class StreamTable<K, V> {
       (options.sink as TableSink).acceptsTables
         ? mergedChanges(rows, partitioner)
         : lastValues(rows, partitioner).map(([key, value]) => ({ key, value }));
-    const apply = (rows: RDD<unknown>) => this.#site.attribute(() => changesOf(rows as RDD<[unknown, unknown]>));
+    const apply = ([rows]: Parents) => this.#site.attribute(() => changesOf(rows as RDD<[unknown, unknown]>));
     const output = {
       kind: "stateless",
       keepsPartitions: false,
@@ -81,7 +81,7 @@ export class StreamTable<K, V> {
       delayMs: undefined,
       apply,
     } as const;
-    return startQuery(this.context, planStream(output, settings.outputMode), { ...settings, isTable: true });
+    return startQuery(this.context, output, { ...settings, isTable: true });
   }
 }
 

@@ -11,6 +11,7 @@ import {
   findAll,
   isExpression,
   isTable,
+  ONE,
   type QueryTree,
   rewrite,
   rewriteChildren,
@@ -21,12 +22,6 @@ import type { Analyzer } from "./analyzer.js";
 
 export const FUNCTION_PREFIX = `${GENERATED_PREFIX}udf_`;
 const KEEP = `${GENERATED_PREFIX}keep`;
-const ONE: ExpressionTree = {
-  class: "CONSTANT",
-  type: "VALUE_CONSTANT",
-  alias: "",
-  literal: { kind: "INTEGER", text: "1" },
-};
 /** CASE evaluates its condition as a filter does, so an operand of AND or OR can still guard a later one. */
 const TEMPLATE = `FROM (SELECT * EXCLUDE (${KEEP})
   FROM (SELECT *, CASE WHEN calls THEN TRUE END AS ${KEEP} FROM source WHERE others) WHERE ${KEEP})`;

@@ -1,10 +1,14 @@
 /** Spark's functions of dates and times. They read an instant, which is a TIMESTAMPTZ, in the session's time zone. */
 
+import { parseDuration } from "volley/internal";
+import { call, literal } from "../expression/node.js";
+import { invalidArgument } from "./arguments.js";
 import {
-  type Column,
+  Column,
   type Missing,
   type Numeric,
   type Result,
+  requireColumn,
   sparkFunction,
   type Textual,
   type TypeOf,
@@ -373,4 +377,28 @@ export function toUtcTimestamp<T extends string | Date | Missing, O extends Text
   zone: O,
 ): Result<Date, T, O> {
   return sparkFunction("to_utc_timestamp", [column, zone]);
+}
+
+/**
+ * Returns the time window of a row, from `start`, inclusive, to `end`, exclusive. Windows begin at the multiples of `slide`
+ * since 1970 in UTC. With a `slide` that is shorter than `duration`, a row is repeated for each of its windows. A row whose
+ * time is null is in no window, and is left out.
+ *
+ * @param duration milliseconds, or text such as "5 minutes"
+ * @param slide the time between the starts of two windows. The default is `duration`
+ * @throws INVALID_ARGUMENT unless both are positive, and `slide` is at most `duration`
+ * @example window(c.time, "10 minutes", "5 minutes")
+ * @see Spark's `functions.window`
+ * @experimental
+ */
+export function window(
+  time: Column<string | Date | Missing>,
+  duration: number | string,
+  slide: number | string = duration,
+): Column<{ start: Date; end: Date }> {
+  const micros = (length: number | string) => Math.round(parseDuration(length, "window") * 1000);
+  if (micros(slide) === 0 || micros(slide) > micros(duration) || !Number.isSafeInteger(micros(duration)))
+    throw invalidArgument("window", "a positive duration, and a slide that is not longer", [duration, slide]);
+  const lengths = [duration, slide].map((length) => literal(String(micros(length))));
+  return new Column(call("time_window", requireColumn(time, "window").node, ...lengths), { kind: "generator" });
 }

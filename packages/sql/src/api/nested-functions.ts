@@ -8,6 +8,7 @@ import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { structOf } from "../spark/functions/nested.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
+import type { Selected, Selection } from "./base-data-frame.js";
 import {
   Column,
   type Comparable,
@@ -24,7 +25,6 @@ import {
   sparkFunction,
   type TypeOf,
 } from "./column.js";
-import type { Selected, Selection } from "./data-frame.js";
 import { flag, listOf, ofValues } from "./functions.js";
 import type { Row } from "./row-types.js";
 

@@ -7,6 +7,22 @@ export type Row = Record<string, any>;
 /** Maps column names to DuckDB's type names, such as `"double"`, `"varchar[]"` or `"integer not null"`. */
 export type Schema = Readonly<Record<string, string>>;
 
+/** Names a class of DataFrames without its type arguments, which TypeScript cannot pass as a type parameter. */
+export interface FrameKind {
+  /** The type of the rows, which `FrameOf` fills in. */
+  readonly row: unknown;
+  /** The qualified columns, which `FrameOf` fills in. */
+  readonly qualifiers: unknown;
+  /** The class, with those two as its type arguments. */
+  readonly frame: unknown;
+}
+
+/** A `DataFrame<T, Q>` or a `StreamingDataFrame<T, Q>`, as `Kind` says. */
+export type FrameOf<Kind extends FrameKind, T, Q = unknown> = (Kind & {
+  readonly row: T;
+  readonly qualifiers: Q;
+})["frame"];
+
 /** Shows an intersection as one object type. */
 export type Simplify<T> = { [K in keyof T]: T[K] } & {};
 

@@ -9,8 +9,8 @@ import { callbackTable, type RowExpression, refuseQuotedColumns } from "../execu
 import { hasQualifier } from "../execution/named-tables.js";
 import { allTokens, is, tokenize } from "../spark/text/tokens.js";
 import { invalidArgument } from "./arguments.js";
+import { columnsOf } from "./base-data-frame.js";
 import { requireColumn } from "./column.js";
-import { columnsOf } from "./data-frame.js";
 import { sparkColumn } from "./functions.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
 import type { SessionState } from "./session-state.js";

@@ -10,9 +10,9 @@ import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";
 import { translate } from "../spark/text/translate.js";
 import { invalidArgument, requireUnquotedParameters, requireUnquotedValues } from "./arguments.js";
+import { BaseDataFrame, nodeOf } from "./base-data-frame.js";
 import { hasTable } from "./catalog.js";
 import { Column } from "./column.js";
-import { DataFrame, nodeOf } from "./data-frame.js";
 import { Identifier, requireInertNames } from "./identifier.js";
 import { DataFrameReader } from "./reader.js";
 import { describeText, type SessionState } from "./session-state.js";
@@ -128,7 +128,7 @@ export function fromTemplate(
   const subqueries = new Map<string, QueryNode>();
   const placeholders = values.map((value, index) => {
     if (value instanceof Identifier) return value.sql;
-    if (value instanceof DataFrame) {
+    if (value instanceof BaseDataFrame) {
       subqueries.set(`subquery${index + 1}`, nodeOf(value, state, "sql"));
       return `(FROM subquery${index + 1})`;
     }

@@ -20,10 +20,10 @@ import { measuredTable } from "../sources/pieces-table.js";
 import type { Action, Table } from "../sources/table.js";
 import { type FileSettings, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
 import { keepInPartition, type Piece } from "../task/pieces.js";
-import { keepByteOrderMarks } from "../types/byte-order-mark.js";
+import { toTransfer } from "../types/byte-order-mark.js";
 import { withScalars } from "../types/changed-values.js";
 import { encode } from "../types/exchange-encoding.js";
-import { type Field, type SqlType, scalarType, type TableColumn, transferType } from "../types/sql-type.js";
+import { type Field, type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
 import { columnLabeler } from "./column-labels.js";
 import { chooseDistribution, type Distribution, describeDistribution } from "./distribution.js";
@@ -139,8 +139,7 @@ export class BoundQuery {
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
   rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false } = {}): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints } as const;
-    const convert = (value: string, { type }: Field) =>
-      keepByteOrderMarks(`CAST(${value} AS ${transferType(type).sql})`, type);
+    const convert = (value: string, { type }: Field) => toTransfer(value, type);
     return this.run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
   }
 

@@ -20,7 +20,7 @@ import { keyOf, memoryOf } from "../expression/session-memory.js";
 import { type Scope, visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
 import { allFacts, type Frame, type FrameColumn, framesIn, type NamedFrame, type ScanFrame } from "../frame/node.js";
 import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
-import { namedScan, nullScan, type PrintContext, Printer } from "../frame/print.js";
+import { namedScan, nullScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
 import { mayVary } from "../frame/share.js";
 import { NameGenerator } from "../logical/builder.js";
 import { type LogicalPlan, namesOf, type OpaqueNode, type ScanNode } from "../logical/nodes.js";
@@ -326,6 +326,16 @@ export class QueryBuilder {
     return { sql: JSON.stringify(tree, (_, part) => (typeof part === "string" ? numbered(part) : part)), parameters };
   }
 
+  /** Returns the text and the columns of a frame that is made of the nodes of one that `describe` has accepted. */
+  async print(frame: Frame, writeScan?: WriteScan): Promise<{ sql: string; fields: Field[] }> {
+    return { sql: await this.#printer.print(frame, writeScan), fields: await this.#fields(frame) };
+  }
+
+  /** The parameters of all frames. */
+  get parameters(): QueryParameter[] {
+    return [...this.#parameters.values()];
+  }
+
   /** Returns DuckDB's syntax tree of a whole query. */
   async syntaxTree(frame: Frame): Promise<QueryTree> {
     return this.action.analyzer.parse(await this.#printer.print(frame));
@@ -391,7 +401,7 @@ export class QueryBuilder {
 
   async compile(frame: Frame, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
     const plan = await this.logicalPlan(frame, mayEnlargeSplits);
-    return { plan, scans: this.#scans, functions: await this.#declareFunctions() };
+    return { plan, scans: this.#scans, functions: await this.declareFunctions() };
   }
 
   get callsFunctions(): boolean {
@@ -555,7 +565,8 @@ export class QueryBuilder {
     return hasChanged;
   }
 
-  #declareFunctions(): Promise<UserFunction[]> {
+  /** Returns the user-defined functions of all frames. */
+  declareFunctions(): Promise<UserFunction[]> {
     return Promise.all([...this.#definitions].map((definition) => definition.declare(this.action.analyzer)));
   }
 

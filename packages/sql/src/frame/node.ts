@@ -60,6 +60,15 @@ export interface DistinctFrame extends Base {
   readonly kind: "distinct";
   readonly input: Frame;
   readonly keys: readonly string[];
+  /** Whether a stream forgets a key once its watermark has passed it. */
+  readonly isWithinWatermark?: boolean;
+}
+
+/** Declares the column with the id `time` as the event time of a stream. It has the rows and the columns of its input. */
+export interface WatermarkFrame extends Base {
+  readonly kind: "watermark";
+  readonly input: Frame;
+  readonly time: string;
 }
 
 /** Its expressions read the sides "left" and "right". */
@@ -118,6 +127,7 @@ export type Frame =
   | SelectFrame
   | AggregateFrame
   | DistinctFrame
+  | WatermarkFrame
   | JoinFrame
   | SetFrame
   | SortFrame
@@ -155,6 +165,7 @@ export function ownFacts(frame: Frame): Facts {
     case "scan":
       return frame.stored.some(({ collatedType }) => collatedType) ? withTraits(["collation"], "COLLATE") : NO_FACTS;
     case "shared":
+    case "watermark":
       return NO_FACTS;
     case "select":
       return combineFacts(of(...frame.values, ...frame.conditions));

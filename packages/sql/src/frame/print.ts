@@ -115,7 +115,7 @@ export class Printer {
     if (frame.kind === "scan")
       return { write, fields: await this.#context.describeStep(rowOfNulls(frame.stored), [], false) };
     const [input] = inputs;
-    if (input !== undefined && /^(limit|shared|distinct)$/.test(frame.kind))
+    if (input !== undefined && /^(limit|shared|distinct|watermark)$/.test(frame.kind))
       return { write, fields: [...input.fields] };
     // A text node was checked when it was built.
     const facts = ownFacts(frame);
@@ -167,6 +167,8 @@ export class Printer {
       }
       case "limit":
         return (rows) => `SELECT * FROM (${rows}) ${frame.clause} ${frame.count}`;
+      case "watermark":
+        return (rows) => rows;
       case "shared":
         return () => `SELECT * FROM ${frame.name}`;
       case "text": {

@@ -8,6 +8,8 @@ export interface ExpressionTree {
   readonly function_name?: string;
   readonly arguments?: readonly { readonly expression: ExpressionTree }[];
   readonly distinct?: boolean;
+  /** The condition of an aggregate's FILTER. */
+  readonly filter?: ExpressionTree | null;
   readonly order_bys?: { readonly orders: readonly OrderTree[] };
   readonly orders?: readonly OrderTree[];
   readonly partitions?: readonly ExpressionTree[];
@@ -196,6 +198,10 @@ export function columnOf(tree: ExpressionTree): string | undefined {
 export function columnReference(name: string): ExpressionTree {
   return { class: "COLUMN_REF", type: "COLUMN_REF", alias: "", column_names: [name] };
 }
+
+const CONSTANT = { class: "CONSTANT", type: "VALUE_CONSTANT", alias: "" };
+export const ONE: ExpressionTree = { ...CONSTANT, literal: { kind: "INTEGER", text: "1" } };
+export const NULL: ExpressionTree = { ...CONSTANT, literal: { kind: "NULL_LITERAL", text: "" } };
 
 export function stringConstant(text: string): ExpressionTree {
   return { class: "CONSTANT", type: "VALUE_CONSTANT", literal: { kind: "STRING", text } };

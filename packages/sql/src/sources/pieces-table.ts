@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
-import { type CallSite, declareFacts, mapBatchesAsync } from "volley/extend";
+import { type CallSite, declareFacts, mapBatchesAsync, replicate } from "volley/extend";
 import { withoutJsonValues } from "volley/formats";
 import { collectStep, keepableRows, listingsOfRdd, retainRdd } from "volley/internal";
 import {
@@ -32,7 +32,7 @@ interface PiecesTableOptions {
   readonly columns: readonly TableColumn[];
   readonly rows: number;
   readonly bytes: number;
-  /** Why a query of the table is distributed. Without a reason, it must have one partition. */
+  /** Why a query of the table is distributed. Without a reason, one task may read all partitions. */
   readonly distributedFor: string | undefined;
 }
 
@@ -49,15 +49,15 @@ export function piecesTable({
   bytes,
   distributedFor,
 }: PiecesTableOptions): Table {
-  const scan = async (bindings: readonly ColumnBinding[]): Promise<TableScan> => ({
+  const scan = async (bindings: readonly ColumnBinding[], count: number): Promise<TableScan> => ({
     source: {
       kind: "partitions",
       label,
-      count: partitions,
+      count,
       bytes: bytesOfColumns(bytes, bindings, columns),
       cheap: false,
     },
-    input: piecesInput(rdd, columns, bindings),
+    input: piecesInput(count === partitions ? rdd : replicate(rdd, count), columns, bindings),
   });
   return {
     columns,
@@ -65,8 +65,8 @@ export function piecesTable({
     origin: rdd,
     listings: () => listingsOfRdd(rdd),
     estimatedRows: rows,
-    scan: ({ bindings }) => scan(bindings),
-    whole: distributedFor ?? { needsRequests: false, scan },
+    scan: ({ bindings }) => scan(bindings, partitions),
+    whole: distributedFor ?? { needsRequests: false, scan: (bindings) => scan(bindings, 1) },
   };
 }
 
@@ -83,7 +83,7 @@ export async function measuredTable(
 }
 
 /** `stored` is the type of the source that the rows come from unchanged, which says more than their values do. */
-function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
+export function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
   const type = combineTypes(completeType(inferred, stored), stored, (seen, known) =>
     known.kind === "unknown" && known.isJson !== true ? seen : known,
   );

@@ -114,11 +114,20 @@ export function piecesInput(
   columns: readonly StoredColumn[],
   bindings: readonly ColumnBinding[],
 ): TaskInput {
+  const { select, empty } = piecesSelect(columns, bindings);
+  return { rdd, empty, reader: { kind: "pieces", select } };
+}
+
+/** Returns the select list that decodes such pieces, and a query for when there are none. By default, it reads all columns. */
+export function piecesSelect(
+  columns: readonly StoredColumn[],
+  bindings: readonly ColumnBinding[] = columns.map((_, index) => ({ name: `_${index}`, index })),
+): { select: string; empty: string } {
   const items = bindings.map(({ name, index }) => {
     const { type, restore = (sql: string) => sql } = columns[index]!;
     return `${restore(decode(`c${index}`, type))} AS ${name}`;
   });
-  return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "pieces", select: selectList(items) } };
+  return { select: selectList(items), empty: emptyQuery(columns, bindings) };
 }
 
 /** Returns a query that has the bound columns and no rows. */

@@ -8,11 +8,13 @@ import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
-import { structType, type TableColumn, transferType } from "../types/sql-type.js";
+import { type SqlType, structType, type TableColumn, transferType } from "../types/sql-type.js";
 import { KernelConnection } from "./kernel.js";
 import { copyToFiles } from "./outputs.js";
 import { cutIntoPieces, type Piece } from "./pieces.js";
 import { unknownFieldFinder } from "./unknown-fields.js";
+
+export const INGESTED = "ingested";
 
 export interface IngestSpec {
   readonly columns: readonly TableColumn[];
@@ -26,24 +28,28 @@ export interface IngestSpec {
 export async function* ingestRows(spec: IngestSpec, batches: AsyncIterable<Batch<unknown>>): AsyncGenerator<Piece> {
   const { columns } = spec;
   const connection = await KernelConnection.open(spec.timeZone);
-  const declarations = columns.map(({ type }, index) => `c${index} ${transferType(type).sql}`);
-  await connection.run(`CREATE TEMP TABLE ingested (${declarations.join(", ")})`);
-  await appendRows(connection, batches, rowConverter(spec));
+  const types = columns.map(({ type }) => transferType(type));
+  await ingest(connection, types, batches, rowConverter(spec));
 
   const items = columns.map(({ type }, index) => `${encode(`CAST(c${index} AS ${type.sql})`, type)} AS c${index}`);
-  const files = await copyToFiles(connection, `SELECT ${items.join(", ")} FROM ingested`, "exchange").catch(
+  const files = await copyToFiles(connection, `SELECT ${items.join(", ")} FROM ${INGESTED}`, "exchange").catch(
     (error: unknown) => Promise.reject(executionError(error)),
   );
   connection.close();
   for (const { path, rows } of files) yield* cutIntoPieces(path, rows);
 }
 
-async function appendRows(
+/** Creates the table `INGESTED`, with the columns `c0`, `c1` and so on. */
+export async function ingest(
   connection: KernelConnection,
-  batches: AsyncIterable<Batch<unknown>>,
+  types: readonly SqlType[],
+  batches: AsyncIterable<Pick<Batch<unknown>, "rows">>,
   convert: (row: unknown) => DuckDBValue[],
 ): Promise<void> {
-  const appender = await connection.native.createAppender("ingested", "main", "temp");
+  await connection.run(
+    `CREATE TEMP TABLE ${INGESTED} (${types.map(({ sql }, index) => `c${index} ${sql}`).join(", ")})`,
+  );
+  const appender = await connection.native.createAppender(INGESTED, "main", "temp");
   try {
     const writer = duckdb().DuckDBDataChunkWriter.forAppender(appender);
     for await (const batch of batches) {
@@ -55,7 +61,7 @@ async function appendRows(
   }
 }
 
-function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown) => DuckDBValue[] {
+export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown) => DuckDBValue[] {
   const fields = columns.map((column) => ({
     ...column,
     convert: fromJs(column.type, `column "${column.name}"`, column.declared),

@@ -8,7 +8,8 @@ import { checkPartitionValue, type DeltaFileLayout, type PartitionKey, type Save
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";
-import { type ToJs, toJs } from "../types/to-js.js";
+import { stateCodec } from "../types/state-values.js";
+import { toJs } from "../types/to-js.js";
 import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
 import { type DeltaPiece, deltaCopyOptions, fieldStatistics, hasByteOrderMarks } from "./delta-output.js";
 import { type KernelConnection, newScratchDirectory, runningTask, slotMemory } from "./kernel.js";
@@ -30,7 +31,14 @@ export type Output =
   /** Yields compressed pieces. */
   | { readonly kind: "cache" }
   /** Yields JavaScript objects. The query returns the transfer types of the columns. */
-  | { readonly kind: "rows"; readonly columns: readonly Field[]; readonly bigints: boolean }
+  | {
+      readonly kind: "rows";
+      readonly columns: readonly Field[];
+      readonly bigints: boolean;
+      readonly keepsDigits?: boolean;
+    }
+  /** Yields `[time, values]` for the state of a stream. The query returns a DOUBLE, and then the state types of the columns. */
+  | { readonly kind: "state"; readonly columns: readonly Field[] }
   /** Yields the pieces of the data files of a Delta table. */
   | { readonly kind: "delta"; readonly layout: DeltaFileLayout; readonly partitionBy: readonly string[] }
   /** Yields the pieces of the files to save. */
@@ -88,11 +96,11 @@ export async function runQuery(
   partition: number,
   onFinished: (rows: number, shuffled?: ShuffledRows) => Promise<void>,
 ): Promise<Iterable<unknown> | AsyncIterable<unknown>> {
-  if (output.kind === "rows") {
+  if (output.kind === "rows" || output.kind === "state") {
     // A temporary table can spill, and reading it needs no long step that could not be cancelled.
     const [count] = await (await connection.run(`CREATE TEMP TABLE result AS ${sql}`)).getRows();
     await onFinished(Number(count![0]));
-    return readRows(connection, output);
+    return readResult(connection, output.kind === "rows" ? objectReader(output) : stateReader(output.columns));
   }
   const files =
     output.kind === "files"
@@ -202,17 +210,14 @@ function* piecesOf(files: readonly WrittenFile[], output: Output, partition: num
   }
 }
 
-async function* readRows(connection: KernelConnection, output: Output & { kind: "rows" }): AsyncGenerator<object> {
-  const { columns, bigints } = output;
-  const converters = columns.map(({ name, type, declared }) =>
-    toJs(type, { bigints, label: `column "${name}"` }, declared),
-  );
-  const template = Object.fromEntries(columns.map(({ name }) => [name, null]));
+type ChunkReader = (chunk: DuckDBDataChunk) => unknown[];
+
+async function* readResult(connection: KernelConnection, rowsOf: ChunkReader): AsyncGenerator<unknown> {
   const result = await connection.native.stream("SELECT * FROM result");
   try {
     for await (const chunk of result) {
       runningTask().signal.throwIfAborted();
-      yield* rowsOf(chunk, columns, converters, template);
+      yield* rowsOf(chunk);
     }
   } finally {
     result.closeSync();
@@ -220,22 +225,32 @@ async function* readRows(connection: KernelConnection, output: Output & { kind: 
   }
 }
 
-function rowsOf(
-  chunk: DuckDBDataChunk,
-  columns: readonly Field[],
-  converters: readonly ToJs[],
-  template: object,
-): object[] {
-  // Copies of one template share a shape, and have an own property even for a column named `__proto__`.
-  const rows = Array.from({ length: chunk.rowCount }, (): Record<string, unknown> => ({ ...template }));
-  for (const [index, { name }] of columns.entries()) {
-    const vector = chunk.getColumnVector(index);
-    const convert = converters[index]!;
-    rows.forEach((row, position) => {
-      row[name] = convert(vector.getItem(position));
-    });
-  }
-  return rows;
+function objectReader({ columns, bigints, keepsDigits }: Output & { kind: "rows" }): ChunkReader {
+  const fields = columns.map(({ name, type, declared }) => ({
+    name,
+    convert: toJs(type, { bigints, keepsDigits, label: `column "${name}"` }, declared),
+  }));
+  const template = Object.fromEntries(columns.map(({ name }) => [name, null]));
+  return (chunk) => {
+    // Copies of one template share a shape, and have an own property even for a column named `__proto__`.
+    const rows = Array.from({ length: chunk.rowCount }, (): Record<string, unknown> => ({ ...template }));
+    for (const [index, { name, convert }] of fields.entries()) {
+      const vector = chunk.getColumnVector(index);
+      rows.forEach((row, position) => {
+        row[name] = convert(vector.getItem(position));
+      });
+    }
+    return rows;
+  };
+}
+
+function stateReader(columns: readonly Field[]): ChunkReader {
+  const codecs = columns.map(({ type }) => stateCodec(type));
+  return (chunk) => {
+    const vectors = codecs.map(({ read }, index) => ({ read, vector: chunk.getColumnVector(index + 1) }));
+    const valuesAt = (position: number) => vectors.map(({ read, vector }) => read(vector.getItem(position)));
+    return chunk.getColumnValues(0).map((time, position) => [time, valuesAt(position)]);
+  };
 }
 
 /** Copies the files of a task into the output of a save. */

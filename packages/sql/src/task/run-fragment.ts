@@ -54,7 +54,15 @@ export interface WholeQuery {
   readonly parameters: readonly QueryParameter[];
 }
 
-export interface FragmentSpec {
+/** What makes a task that runs again return the same random values. */
+export interface Seeds {
+  /** From 0 to 1. Seeds `random()`. */
+  readonly seed: number;
+  /** Random bits, to which each task adds its partition. They make the UUIDs of tasks with equal seeds differ. */
+  readonly uuidSalt: bigint;
+}
+
+export interface FragmentSpec extends Seeds {
   readonly sql: string;
   readonly inputs: readonly InputSpec[];
   readonly output: Output;
@@ -63,10 +71,6 @@ export interface FragmentSpec {
   /** The number of tasks of the stage. */
   readonly stageTasks: number;
   readonly timeZone: string;
-  /** From 0 to 1. Seeds `random()`, so that a task that runs again returns the same rows. */
-  readonly seed: number;
-  /** Random bits, to which each task adds its partition. They make the UUIDs of tasks with equal seeds differ. */
-  readonly uuidSalt: bigint;
   readonly whole?: WholeQuery | undefined;
 }
 
@@ -189,11 +193,7 @@ async function tablesOf(
 
   async function queryOf(input: InputSpec): Promise<string | undefined> {
     const { reader, keyFilters = [] } = input;
-    if (reader.kind === "pieces") {
-      const paths = received.pieces.get(input)!;
-      if (paths.length === 0) return undefined;
-      return `SELECT ${reader.select} FROM read_parquet(${fileList(paths)}, ${NO_HIVE_PARTITIONING})`;
-    }
+    if (reader.kind === "pieces") return queryOfPieces(reader.select, received.pieces.get(input)!);
     const staged: StagedFile[] = [];
     scans.push(staged);
     const joinKeys = keyFilters.map((filter) => ({ operand: filter.operand, test: () => keyRange(filter) }));
@@ -231,10 +231,8 @@ async function run(
 ): Promise<Rows> {
   const { connection, scans, reports } = task;
   // No other task depends on the rows of a whole query, so DuckDB's own random seeds will do.
-  if (spec.whole === undefined) await connection.run(`SELECT setseed(${(spec.seed + partition * GOLDEN_RATIO) % 1})`);
-  // The lowest 62 bits are random in every version of UUID.
-  const salt = BigInt.asUintN(62, spec.uuidSalt + BigInt(partition));
-  if (spec.sql.includes(UUID_SALT)) await connection.run(`SET VARIABLE ${UUID_SALT} = ${salt}`);
+  if (spec.whole === undefined) await seedRandom(connection, spec, partition);
+  if (spec.sql.includes(UUID_SALT)) await saltUuids(connection, spec, partition);
   if (spec.sql.includes(TASK_INDEX)) await connection.run(`SET VARIABLE ${TASK_INDEX} = ${partition}`);
   if (spec.sql.includes(INPUT_POSITION)) await connection.run(`SET VARIABLE ${FIRST_POSITION} = ${firstRowPosition()}`);
 
@@ -273,6 +271,21 @@ async function run(
       operators: spec.whole && operators,
     });
   });
+}
+
+export async function seedRandom(connection: KernelConnection, { seed }: Seeds, partition: number): Promise<void> {
+  await connection.run(`SELECT setseed(${(seed + partition * GOLDEN_RATIO) % 1})`);
+}
+
+export async function saltUuids(connection: KernelConnection, { uuidSalt }: Seeds, partition: number): Promise<void> {
+  // The lowest 62 bits are random in every version of UUID.
+  await connection.run(`SET VARIABLE ${UUID_SALT} = ${BigInt.asUintN(62, uuidSalt + BigInt(partition))}`);
+}
+
+/** Returns the query of the files that an input's pieces make up. */
+export function queryOfPieces(select: string, paths: readonly string[]): string | undefined {
+  if (paths.length === 0) return undefined;
+  return `SELECT ${select} FROM read_parquet(${fileList(paths)}, ${NO_HIVE_PARTITIONING})`;
 }
 
 /**

@@ -1,7 +1,12 @@
 /** DuckDB's Node binding drops a U+FEFF at the start of every string that it returns, so queries double that character. */
 
 import { quoteName } from "../base/sql-text.js";
-import { childType, listType, type SqlType, structType } from "./sql-type.js";
+import { childType, listType, type SqlType, structType, transferType } from "./sql-type.js";
+
+/** Returns the expression by which a query passes a value of `type` to JavaScript. */
+export function toTransfer(sql: string, type: SqlType, transfer = transferType(type)): string {
+  return keepByteOrderMarks(`CAST(${sql} AS ${transfer.sql})`, type);
+}
 
 /** Returns the expression that reaches JavaScript as the value of `sql`, which has been cast to its transfer type. */
 export function keepByteOrderMarks(sql: string, type: SqlType, depth = 0): string {

@@ -13,7 +13,7 @@ import { VolleyError } from "volley";
 import { parseJsonColumn } from "volley/formats";
 import { warnOnce } from "volley/internal";
 import { tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
-import { childType, decimalDigits, type SqlType, transferType } from "./sql-type.js";
+import { childType, decimalDigits, isZoned, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 export const MS_PER_DAY = 86_400_000;
@@ -29,6 +29,8 @@ export type ToJs = (value: DuckDBValue) => unknown;
 export interface ToJsOptions {
   /** Whether integers wider than 32 bits become bigints. */
   readonly bigints: boolean;
+  /** Whether a value that a number or a Date cannot hold becomes a bigint or text, which the writers of RDDs store exactly. */
+  readonly keepsDigits?: boolean | undefined;
   /** Names the value in an error, such as `column "id"`. */
   readonly label: string;
 }
@@ -59,7 +61,7 @@ function nonNullToJs(
       return (day: DuckDBDateValue) => toDate(day, options);
     case "TIMESTAMP":
     case "TIMESTAMP_TZ":
-      return ({ micros }: DuckDBTimestampValue) => dateOfMicroseconds(micros);
+      return timestampReader(type, options);
     case "BLOB":
       return ({ bytes }: DuckDBBlobValue) => new Uint8Array(bytes);
     case "LIST": {
@@ -93,8 +95,15 @@ function nonNullToJs(
   }
 }
 
+function timestampReader(type: SqlType, { keepsDigits }: ToJsOptions): (value: DuckDBTimestampValue) => Date | string {
+  if (!keepsDigits) return ({ micros }) => dateOfMicroseconds(micros);
+  const stored = isZoned(type) ? "timestamp_us" : "local_timestamp_us";
+  const textOfMicroseconds = timeReader(tickOf(stored), { kind: "string", stored });
+  return ({ micros }) => (micros % 1000n === 0n ? dateOfMicroseconds(micros) : textOfMicroseconds(micros));
+}
+
 /** Converts the text of a decimal to the nearest number, and has the driver warn if that drops digits. */
-function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) => number {
+function decimalReader(type: SqlType, { label, keepsDigits }: ToJsOptions): (text: string) => number | string {
   const { precision, scale } = decimalDigits(type);
   const warning =
     `${label} has decimals with more digits than a number holds, so they were rounded. ` +
@@ -103,8 +112,10 @@ function decimalReader(type: SqlType, { label }: ToJsOptions): (text: string) =>
   return (text) => {
     const number = Number(text);
     if (hasWarned || text.length <= EXACT_DIGITS) return number;
-    hasWarned = unscaledDecimal(number, precision, scale) !== unscaledDecimal(text, precision, scale);
-    if (hasWarned) warnOnce("PRECISION_LOST", warning);
+    if (unscaledDecimal(number, precision, scale) === unscaledDecimal(text, precision, scale)) return number;
+    if (keepsDigits) return text;
+    hasWarned = true;
+    warnOnce("PRECISION_LOST", warning);
     return number;
   };
 }
@@ -119,10 +130,11 @@ function toDate(day: DuckDBDateValue, { label }: ToJsOptions): Date {
   return date;
 }
 
-function toInteger(value: bigint, { bigints, label }: ToJsOptions): bigint | number {
+function toInteger(value: bigint, { bigints, keepsDigits, label }: ToJsOptions): bigint | number {
   if (bigints) return value;
   const number = Number(value);
   if (Number.isSafeInteger(number)) return number;
+  if (keepsDigits) return value;
   throw new VolleyError(
     "SQL_UNSAFE_INTEGER",
     `${label} has the value ${value}, which a number cannot hold exactly. ` +

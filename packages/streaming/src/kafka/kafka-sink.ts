@@ -98,6 +98,7 @@ export function kafkaSink<
   let run: (Awaited<ReturnType<typeof prepare>> & { readonly nextBatch: string }) | undefined;
   let failures = 0;
   const sink: Sink<KafkaMessage<unknown, unknown>> & AttachableSink = {
+    storesExactValues: true,
     [DESTINATION]: `kafka ${transactionalId} ${topic}`,
     async addBatch(given, batchId, query) {
       const { context } = given;

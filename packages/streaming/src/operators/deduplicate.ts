@@ -39,7 +39,14 @@ function remember(): StateLogic {
   };
 }
 
-export function deduplicateWithinWatermark(key: RowFunction, delayMs: number): StatefulOperator {
+/** Returns the watermark at which the key of a row with this event time is forgotten. */
+type Expiry = (time: number) => number;
+
+export function afterDelay(delayMs: number, time: number): number {
+  return time + delayMs;
+}
+
+export function deduplicateWithinWatermark(key: RowFunction, expiryOf: Expiry): StatefulOperator {
   return {
     ...COMMON,
     name: "dropDuplicatesWithinWatermark",
@@ -47,15 +54,15 @@ export function deduplicateWithinWatermark(key: RowFunction, delayMs: number): S
     needsEventTime: true,
     shuffle: ([rows], tools) => firstRows(keyPositionedRows(dropLateRows(rows!, tools), key, true), tools.partitioner),
     updater: (batch) =>
-      keyedUpdater.bind(undefined, rememberWithinDelay.bind(undefined, delayMs, batch.watermark), batch),
+      keyedUpdater.bind(undefined, rememberUntilExpiry.bind(undefined, expiryOf, batch.watermark), batch),
   };
 }
 
-function rememberWithinDelay(delayMs: number, watermark: number): StateLogic<unknown, number, Positioned<Timed>> {
+function rememberUntilExpiry(expiryOf: Expiry, watermark: number): StateLogic<unknown, number, Positioned<Timed>> {
   return {
     *update(_key, state, row) {
       if (state === ABSENT) yield row;
-      const expiresAt = state === ABSENT ? (row as Positioned<Timed>)[1][0] + delayMs : state;
+      const expiresAt = state === ABSENT ? expiryOf((row as Positioned<Timed>)[1][0]) : state;
       return expiresAt <= watermark ? ABSENT : expiresAt;
     },
     isDue: (_key, expiresAt) => expiresAt <= watermark,

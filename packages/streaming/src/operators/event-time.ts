@@ -25,11 +25,36 @@ export function toMilliseconds(time: unknown): number {
   return Number.isFinite(milliseconds) ? (milliseconds as number) : Number.NaN;
 }
 
-/** Pairs each row with its event time, and reports the largest that is not after `latestTime`. */
+/** The event times of a partition. */
+interface EventTimes {
+  /** The largest that is not in the future, in epoch milliseconds, or -Infinity. */
+  readonly largest: number;
+  readonly futureRows: number;
+  /** The rows of a DataFrame whose time is null. */
+  readonly nullRows: number;
+}
+
+/** Through this, the tasks of a `withWatermark` tell the driver what they have seen. */
+export interface EventTimeObserver {
+  /** Later times are in the future. */
+  readonly latestMs: number;
+  readonly report: (partition: number, times: EventTimes) => void;
+}
+
+export function reportEventTimes(
+  meters: Readonly<Record<keyof EventTimes, Meter>>,
+  partition: number,
+  times: EventTimes,
+) {
+  report(meters.largest, partition, times.largest);
+  report(meters.futureRows, partition, times.futureRows);
+  if (times.nullRows > 0) report(meters.nullRows, partition, times.nullRows);
+}
+
+/** Pairs each row with its event time. */
 export function* assignEventTime(
   eventTime: RowFunction,
-  latestTime: number,
-  meters: Readonly<Record<"largest" | "futureRows", Meter>>,
+  observer: EventTimeObserver,
   partition: number,
   rows: Iterable<unknown>,
 ) {
@@ -37,12 +62,11 @@ export function* assignEventTime(
   let futureRows = 0;
   for (const row of rows) {
     const time = eventTimeOf(eventTime, row);
-    if (time > latestTime) futureRows++;
+    if (time > observer.latestMs) futureRows++;
     else if (time > largest) largest = time;
     yield [time, row] as Timed;
   }
-  report(meters.largest, partition, largest);
-  report(meters.futureRows, partition, futureRows);
+  observer.report(partition, { largest, futureRows, nullRows: 0 });
 }
 
 function eventTimeOf(eventTime: RowFunction, row: unknown): number {

@@ -27,6 +27,8 @@ export interface WindowTotal<K, V> extends KeyTotal<K, V> {
 export interface Windows {
   readonly sizeMs: number;
   readonly slideMs: number;
+  /** Returns the number of input rows that a row stands for, if it is a partial result. */
+  readonly weightOf?: RowFunction<number>;
 }
 
 type WindowKey = [key: unknown, start: number];
@@ -86,7 +88,7 @@ export function windowTotals(key: RowFunction, windows: Windows, aggregator: Agg
 
 function* assignWindows(
   keyOf: RowFunction,
-  { sizeMs, slideMs, lateWatermark }: Windows & { lateWatermark: number },
+  { sizeMs, slideMs, weightOf, lateWatermark }: Windows & { lateWatermark: number },
   meter: Meter,
   partition: number,
   rows: Iterable<Timed>,
@@ -97,7 +99,7 @@ function* assignWindows(
     for (let index = lastWindowIndex(time, slideMs); index * slideMs + sizeMs > time; index--) {
       const start = index * slideMs;
       if (start + sizeMs > lateWatermark) yield [[key, start] satisfies WindowKey, row];
-      else late++;
+      else late += weightOf?.(row) ?? 1;
     }
   }
   report(meter, partition, late);

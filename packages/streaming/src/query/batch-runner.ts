@@ -16,7 +16,7 @@ import { describePart, liveIds } from "../checkpoint/match-parts.js";
 import type { InputReading } from "../core/input-watermarks.js";
 import { type BatchCommit, type BatchPlan, type OperatorState, sameOffset } from "../core/log-records.js";
 import type { BatchOutcome } from "../core/query-machine.js";
-import { assignEventTime, type LateRow, selectLateRows, type Timed } from "../operators/event-time.js";
+import { type LateRow, reportEventTimes, selectLateRows, type Timed } from "../operators/event-time.js";
 import { KeySample } from "../operators/key-sample.js";
 import { type Positioned, restoreOrder } from "../operators/positions.js";
 import { withLateRowType, withTypesOf } from "../operators/row-types.js";
@@ -200,6 +200,7 @@ export class BatchRunner {
         numBadRecords: badRecords.reduce((sum, { count }) => sum + count, 0),
         numRowsDroppedByWatermark,
         numFutureRows: meters.sum("futureRows"),
+        numRowsWithoutEventTime: meters.sum("nullRows"),
       },
     };
   }
@@ -244,19 +245,22 @@ export class BatchRunner {
   }
 
   async #evaluate(node: StreamNode, parents: RDD<unknown>[], running: RunningBatch): Promise<RDD<unknown>> {
+    const { stream, checkpoint } = this.#parts;
+    const { meters, plan } = running;
+    const randomKey = `${checkpoint.metadata.queryId} ${plan.batchId} ${stream.nodes.indexOf(node)}`;
+    const batch = { timeMs: plan.clockMs, randomKey };
     switch (node.kind) {
       case "source":
         return this.#readSource(node, running);
       case "stateless":
-        return node.apply(...parents);
+        return node.apply(parents as [RDD<unknown>], batch);
       case "watermark": {
-        const { meters, plan } = running;
-        const index = this.#parts.stream.watermarks.indexOf(node);
-        const assign = assignEventTime.bind(undefined, node.eventTime, plan.clockMs + node.maxAheadMs, {
-          largest: meters.create(`eventTime ${index}`),
+        const reportTimes = reportEventTimes.bind(undefined, {
+          largest: meters.create(`eventTime ${stream.watermarks.indexOf(node)}`),
           futureRows: meters.create("futureRows"),
+          nullRows: meters.create("nullRows"),
         });
-        return node.site.attribute(() => parents[0]!.mapPartitionsWithIndex(assign) as RDD<unknown>);
+        return node.assign(parents[0]!, { latestMs: plan.clockMs + node.maxAheadMs, report: reportTimes }, batch);
       }
       case "stateful": {
         const output = await this.#updateState(node, parents, running).catch((error: unknown) => {

@@ -20,6 +20,8 @@ export interface StreamingQueryProgress {
   readonly numRowsDroppedByWatermark: number;
   /** The rows whose event time was more than `maxAhead` in the future. They did not move the watermark. */
   readonly numFutureRows: number;
+  /** The rows of a DataFrame whose event time was null. They are in no window, and did not move the watermark. */
+  readonly numRowsWithoutEventTime: number;
   /** The records that a source could not read, which are not among the input rows, and the rows that a sink could not store. */
   readonly numBadRecords: number;
   /** The keys, windows, sessions and buffered rows in the state after the batch. */
@@ -42,7 +44,7 @@ export interface StreamingQueryProgress {
 
 export type RowCounts = Pick<
   StreamingQueryProgress,
-  "numInputRows" | "numRowsDroppedByWatermark" | "numFutureRows" | "numBadRecords"
+  "numInputRows" | "numRowsDroppedByWatermark" | "numFutureRows" | "numRowsWithoutEventTime" | "numBadRecords"
 >;
 
 interface Measurements {

@@ -3,11 +3,13 @@
 import type { RDD } from "volley";
 import type { CallSite, RddLike } from "volley/extend";
 import { invalidArgument } from "../core/arguments.js";
-import type { RowFunction } from "../operators/event-time.js";
+import type { EventTimeObserver, RowFunction } from "../operators/event-time.js";
 import type { OutputMode, StatefulOperator } from "../operators/stateful-operator.js";
 import type { TableJoin } from "../operators/table-join.js";
 import type { SinkRole } from "../sinks/sink.js";
 import type { BuiltInSource } from "../sources/source.js";
+import type { WatermarkSettings } from "./watermark-options.js";
+import type { QuerySettings } from "./write-options.js";
 
 interface NodeBase {
   readonly parents: readonly StreamNode[];
@@ -31,17 +33,30 @@ export interface StatelessNode extends NodeBase {
   readonly transformSite?: CallSite;
   /** The stream that `toTable` was called on, if the node has the rows of that table. */
   readonly tableInput?: StreamNode;
-  readonly apply: (...parents: RDD<unknown>[]) => RDD<unknown> | Promise<RDD<unknown>>;
+  /** Set if the node stands for a DataFrame. It returns the nodes that replace this one when a query starts. */
+  readonly expand?: (parent: StreamNode, settings: QuerySettings) => Promise<StreamNode>;
+  readonly apply: (parents: Parents, batch: BatchOfNode) => RDD<unknown> | Promise<RDD<unknown>>;
 }
 
-export interface WatermarkNode extends NodeBase {
+export type Parents = readonly [RDD<unknown>, ...RDD<unknown>[]];
+
+/** A repeated batch has the same values. */
+export interface BatchOfNode {
+  /** The processing time, in epoch milliseconds. */
+  readonly timeMs: number;
+  /** Differs between all nodes, batches and queries. */
+  readonly randomKey: string;
+}
+
+export interface WatermarkNode extends NodeBase, WatermarkSettings {
   readonly kind: "watermark";
-  readonly eventTime: RowFunction;
-  readonly site: CallSite;
   readonly delayMs: number;
-  readonly idleTimeoutMs: number | undefined;
-  readonly advanceWhenIdleMs: number | undefined;
-  readonly maxAheadMs: number;
+  /** Returns `[time, row]` in the same partitions. Its tasks report the event times to the observer. */
+  readonly assign: (
+    rows: RDD<unknown>,
+    observer: EventTimeObserver,
+    batch: BatchOfNode,
+  ) => RDD<unknown> | Promise<RDD<unknown>>;
 }
 
 export interface StatefulNode extends NodeBase {
@@ -83,7 +98,7 @@ export interface StreamPlan {
 /** Returns a node with the same rows, but without their event time. */
 export function withoutEventTime(node: StreamNode): StreamNode {
   if (node.delayMs === undefined) return node;
-  const apply = (rdd: RDD<unknown>) => (rdd as RDD<[number, unknown]>).values();
+  const apply = ([rdd]: Parents) => (rdd as RDD<[number, unknown]>).values();
   return {
     kind: "stateless",
     keepsPartitions: true,
@@ -115,6 +130,21 @@ export function hasWindowTime(node: StreamNode): boolean {
   return isAggregation(node) || node.parents.some(hasWindowTime);
 }
 
+/** Returns the stream in which each node that stands for a DataFrame is replaced by the steps of that DataFrame. */
+export async function withExpandedFrames(output: StreamNode, settings: QuerySettings): Promise<StreamNode> {
+  const nodeToCopy = new Map<StreamNode, StreamNode>();
+  const copyOf = (node: StreamNode) => nodeToCopy.get(node) ?? node;
+  for (const node of parentsFirst(output)) {
+    const parents = node.parents.map(copyOf);
+    if (node.kind === "stateless" && node.expand !== undefined) {
+      nodeToCopy.set(node, await node.expand(parents[0] as StreamNode, settings));
+    } else if (node.parents.some((parent) => nodeToCopy.has(parent))) {
+      nodeToCopy.set(node, { ...node, parents, ...("tableInput" in node && { tableInput: copyOf(node.tableInput) }) });
+    }
+  }
+  return copyOf(output);
+}
+
 /** Throws INVALID_ARGUMENT if the stream cannot run in this output mode. */
 export function planStream(output: StreamNode, outputMode: OutputMode): StreamPlan {
   const nodes = parentsFirst(withoutEventTime(output));
@@ -127,7 +157,9 @@ export function planStream(output: StreamNode, outputMode: OutputMode): StreamPl
     );
   }
   if (outputMode === "complete" && !stateful.some(isAggregation))
-    throw invalidArgument('outputMode "complete" needs count, reduce or aggregate. Use "append" for other streams');
+    throw invalidArgument(
+      'outputMode "complete" needs count, reduce, aggregate or agg. Use "append" for other streams',
+    );
   const sources = nodes.filter((node) => node.kind === "source");
   if (new Set(sources.map(({ source }) => source)).size < sources.length)
     throw invalidArgument("the query reads a source twice. Call readStream and name once, and use the result twice");

@@ -15,7 +15,7 @@ import type { BatchResult } from "./batch-runner.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution, recover } from "./query-execution.js";
-import { roleOfSink, type StreamPlan } from "./stream-plan.js";
+import { planStream, roleOfSink, type StreamNode, type StreamPlan, withExpandedFrames } from "./stream-plan.js";
 import { sourcesOf, tableJoinsOf, withOrderedWatermarks } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
@@ -58,10 +58,11 @@ const WARNING_INTERVAL_MS = 3_600_000;
 
 export async function startQuery(
   context: VolleyContext,
-  stream: StreamPlan,
+  output: StreamNode,
   settings: QuerySettings,
 ): Promise<StreamingQuery> {
   const site = new CallSite("writeStream");
+  const stream = planStream(await withExpandedFrames(output, settings), settings.outputMode);
   // Throws CONTEXT_STOPPED before anything is written.
   context.emptyRDD();
   for (const { source } of stream.sources) source.check(context);

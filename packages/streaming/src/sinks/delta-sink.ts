@@ -96,6 +96,7 @@ export function deltaSink<T = unknown>(
   };
   const sink: Sink<T> & AttachableSink & { readonly acceptsTables: true } = {
     acceptsTables: true,
+    storesExactValues: true,
     [DESTINATION]: destinationOfPath(path),
     [WRITES_RECORD_FILES]: true,
     [CHECK](_, role) {

@@ -70,6 +70,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
   }
 
   const sink: Sink<T> & AttachableSink = {
+    storesExactValues: true,
     [DESTINATION]: destinationOfPath(path),
     [WRITES_RECORD_FILES]: format !== undefined,
     [CHECK]() {

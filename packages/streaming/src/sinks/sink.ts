@@ -37,6 +37,8 @@ export interface SinkContext {
  * @see Spark's Sink
  */
 export interface Sink<T> {
+  /** @internal Whether it stores a bigint, or the text of a decimal or a time, in a column of the type that the RDD declares. */
+  readonly storesExactValues?: boolean;
   /**
    * Runs on the driver. The batch is committed when the returned promise resolves, and the query fails if it rejects.
    * `rdd` is cached until then, so several actions on it compute the batch only once.

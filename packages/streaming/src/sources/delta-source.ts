@@ -108,6 +108,13 @@ class DeltaSource extends BuiltInSource<unknown> {
     throw new VolleyError("FILE_NOT_FOUND", `${METHOD}: ${problem}`);
   }
 
+  override async typedRows(context: VolleyContext): Promise<RDD<unknown>> {
+    const { maxCommitsPerTrigger: _, changes = false, ...options } = this.#options;
+    const call = { context, path: this.#path, site: this.#site, signal: undefined };
+    const range = { start: undefined, end: await latestDeltaOffset(call, options), changes, async checkLatest() {} };
+    return readDeltaBatch(call, range, { ...options, minPartitions: 1 });
+  }
+
   open({ context, signal, numPartitions }: ReaderContext): SourceReader<unknown> {
     const { maxCommitsPerTrigger = COMMITS_PER_TRIGGER, changes = false, ...options } = this.#options;
     const call = { context, path: this.#path, site: this.#site, signal };

@@ -133,6 +133,13 @@ class FileSource extends BuiltInSource<unknown> {
     if (format !== undefined) readRecordFiles(context, format, [], "fileSource", readerOptions);
   }
 
+  override async typedRows(context: VolleyContext): Promise<RDD<unknown> | undefined> {
+    const { format, readerOptions } = this.#settings;
+    if (format === undefined) return undefined;
+    const files = (await listDirectory(context, this.#settings, true)).filter(({ size }) => size > 0);
+    return readRecordFiles(context, format, files, "fileSource", readerOptions);
+  }
+
   open(query: ReaderContext): SourceReader<unknown> {
     return new FileReader(query, this.#settings);
   }

@@ -121,6 +121,11 @@ export abstract class BuiltInSource<T> {
     return null;
   }
 
+  /** @internal Returns an RDD that declares the column types of the rows, if the source has any. It is never computed. */
+  async typedRows(_context: VolleyContext): Promise<RDD<unknown> | undefined> {
+    return undefined;
+  }
+
   /** @internal */
   abstract open(context: ReaderContext): SourceReader<T>;
 }

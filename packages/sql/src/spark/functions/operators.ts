@@ -50,6 +50,7 @@ import { eachItem, failure, isName, once } from "../templates.js";
 import { dropField, setField } from "../typed-functions.js";
 import { itemTexts, scalarText } from "../value-text.js";
 import { integer, type Operation, operation } from "./entry.js";
+import { timeWindows } from "./time.js";
 
 const DOUBLE = scalarType("DOUBLE");
 /** A date plus whole days or months. It is a date in Spark, and a TIMESTAMP in DuckDB. */
@@ -430,6 +431,7 @@ export const OPERATORS = {
   element: operation(element),
   set_field: operation(setField),
   drop_field: operation(dropField),
+  time_window: operation(timeWindows, { traits: ["generator"] }),
 
   as_double: operation(asDouble),
   as_instant: operation(amongInstants),

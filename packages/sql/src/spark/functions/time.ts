@@ -8,7 +8,7 @@ import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
 import { instantAt, localTimeAt, MICROSECONDS_PER_DAY } from "../instants.js";
 import { constantText, Operand, type Sql } from "../operand.js";
 import { fromText, type OnError, TRY_CAST } from "../parse-text.js";
-import { failure, once } from "../templates.js";
+import { eachItem, failure, once } from "../templates.js";
 import { asInteger, entry, integer, isTrue, type SparkFunction, unlessNull } from "./entry.js";
 
 const DEFAULT_PATTERN = "yyyy-MM-dd HH:mm:ss";
@@ -49,6 +49,20 @@ function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: Operand, 
 
 function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction {
   return entry("time | dated parsing", (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
+}
+
+/**
+ * Returns a row for each window that contains a time, the latest first. Windows begin at the multiples of `slide` since 1970
+ * in UTC. Both lengths are microseconds.
+ */
+export function timeWindows(time: Operand, size: Sql, slide: Sql): string {
+  const isLocal = isTimestamp(time.type) && !isZoned(time.type);
+  const at = (micros: string) => `${isLocal ? "make_timestamp" : "make_timestamptz"}(${micros})`;
+  const starts = once(
+    [`epoch_us(${isLocal ? time : asInstant(time)})`],
+    (micros) => `range(${micros} - (${micros} % ${slide} + ${slide}) % ${slide}, ${micros} - ${size}, -${slide})`,
+  );
+  return `unnest(${eachItem(starts, (start) => `struct_pack("start" := ${at(start)}, "end" := ${at(`${start} + ${size}`)})`)})`;
 }
 
 /** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */

@@ -1,0 +1,717 @@
+import { type ActionOptions, VolleyError } from "volley";
+import { CallSite, checkOptions } from "volley/extend";
+import { parseDuration, requireInteger } from "volley/internal";
+import { copyOfData, isRecord } from "volley/schema";
+import { requireDistinct } from "../analysis/schema.js";
+import { quoteName } from "../base/sql-text.js";
+import type { BoundQuery } from "../execution/bound-query.js";
+import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
+import {
+  columnsNamed,
+  findColumn,
+  itemsOf,
+  matchingColumns,
+  missingColumn,
+  sameName,
+  scopeOf,
+  visibleColumns,
+} from "../frame/columns.js";
+import { filter, project } from "../frame/merge.js";
+import type { AggregateFrame, Frame } from "../frame/node.js";
+import { misplacedStream, notOnStreams } from "../incremental/refusals.js";
+import { translate } from "../spark/text/translate.js";
+import { schemaTree } from "../types/schema-tree.js";
+import { invalidArgument, requireNames } from "./arguments.js";
+import { Column, type Condition, type NullIn, namedColumn, requireColumn } from "./column.js";
+import type { DataFrame } from "./data-frame.js";
+import { GroupedData } from "./grouped-data.js";
+import { refuseIgnoredDefaults } from "./ignored-defaults.js";
+import { join, joinedNames, joinKind, joinOnKeys } from "./joins.js";
+import {
+  type DropnaOptions,
+  dropMissing,
+  type FillValue,
+  fillMissing,
+  isFillValue,
+  replaceValues,
+  type SubsetOptions,
+} from "./missing-values.js";
+import * as frames from "./projections.js";
+import type {
+  ColumnName,
+  FrameKind,
+  FrameOf,
+  Joined,
+  JoinedQualifiers,
+  JoinKind,
+  JoinType,
+  Picked,
+  Qualified,
+  Row,
+  SelectableName,
+  SideBySide,
+  Simplify,
+} from "./row-types.js";
+import { SELECTED_ROWS, selectText } from "./select-text.js";
+import type { SessionState } from "./session-state.js";
+import { findPivot, pivot } from "./summaries.js";
+import { trackColumns } from "./unused-columns.js";
+
+/** The argument of a callback: the columns of a DataFrame, by name. */
+export type Columns<T> = { readonly [K in keyof T]-?: Column<T[K]> };
+
+/** The result of a `select` or `agg` callback: the new columns, by name. */
+export type Selection = Readonly<Record<string, Column<unknown>>>;
+
+/** The row type of a selection. */
+export type Selected<S extends Selection> = { -readonly [K in keyof S]: S[K]["valueType"] } & {};
+
+/** The row type after `unnest`. The fields of a struct that may be null may be null too. */
+export type Unnested<T, K extends keyof T> = string extends keyof T
+  ? T
+  : Simplify<Omit<T, K> & { [F in keyof NonNullable<T[K]>]: NonNullable<T[K]>[F] | NullIn<T[K]> }>;
+
+type Check = (input: Frame, builder: QueryBuilder) => Promise<void>;
+
+/** @internal Returns the frame of a transformation from that of its input. */
+export type Build = (input: Frame, builder: QueryBuilder) => Frame | Promise<Frame>;
+
+/**
+ * The methods that a `DataFrame` shares with a `StreamingDataFrame`. Each transformation returns the class on which it is
+ * called.
+ */
+export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
+  /** @internal */
+  readonly session: SessionState;
+  /** @internal */
+  node: QueryNode;
+
+  /** @internal */
+  constructor(session: SessionState, node: QueryNode) {
+    this.session = session;
+    this.node = node;
+  }
+
+  /** Whether the rows come from a stream. */
+  abstract get isStreaming(): boolean;
+
+  /** Keeps the named columns, in the given order. */
+  select<K extends ColumnName<T>>(...names: K[]): FrameOf<Kind, Simplify<Pick<T, K>>, Q>;
+  /** After `alias("s")`, a name may also be `s.price`, or `s.*` for all columns of that side. The result has plain names. */
+  select<U, UQ, K extends SelectableName<U, UQ>>(
+    this: FrameOf<Kind, U, UQ>,
+    ...names: K[]
+  ): FrameOf<Kind, Picked<U, UQ, K>, UQ>;
+  /**
+   * Computes new columns. `{ ...c, x }` keeps the others if their names are known without reading anything. Otherwise it
+   * throws `INVALID_ARGUMENT`; `withColumns` always works.
+   */
+  select<S extends Selection>(columns: (c: Columns<T & Q>) => S): FrameOf<Kind, Selected<S>, Q>;
+  // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
+  select(...args: unknown[]): unknown {
+    if (typeof args[0] !== "function" || args.length > 1) {
+      requireNames(args, "select", 1);
+      return this.derive(
+        "select",
+        (input) => frames.narrow(input, frames.itemsNamed(input, args)),
+        frames.plainNames(args, this.node.names) ?? null,
+      );
+    }
+    const [columns, check] = this.#selection("select", args[0]);
+    return this.derive(
+      "select",
+      async (input, builder) => {
+        await check(input, builder);
+        return frames.narrow(input, await frames.bindItems(columns, input, builder));
+      },
+      columns.map(([name]) => name),
+    );
+  }
+
+  /**
+   * Computes columns from expressions in the subset of Spark's SQL that `session.sparkSql` accepts. Each may have an
+   * alias, or be `*`. The type argument is not checked.
+   *
+   * @example orders.selectExpr("country", "round(total * 1.2, 2) as gross")
+   */
+  selectExpr<U = Row>(...expressions: string[]): FrameOf<Kind, U> {
+    requireNames(expressions, "selectExpr", 1);
+    const { functions } = this.session;
+    // A line break ends a comment.
+    const sparkText = `select ${expressions.join("\n, ")}\nfrom ${SELECTED_ROWS}`;
+    const text = translate({ parts: [sparkText], values: [], isRegistered: (name) => functions.has(name) }).parts.join(
+      "",
+    );
+    const query = { text, sparkText, parameters: {}, views: new Map([[SELECTED_ROWS, this.node]]), functions };
+    return this.derive("selectExpr", (input, builder) => selectText(input, query, builder), null);
+  }
+
+  /**
+   * Renames all columns, in their order. An action fails with `SQL_ANALYSIS` unless there is one name for each.
+   *
+   * @example orders.select("country", "total").toDF("land", "amount")
+   */
+  toDF<K extends string>(...names: K[]): FrameOf<Kind, Record<K, Row[string]>> {
+    requireNames(names, "toDF", 1);
+    const build: Build = (input) => {
+      const items = itemsOf(input).filter(({ isHidden }) => !isHidden);
+      if (items.length !== names.length)
+        throw new VolleyError(
+          "SQL_ANALYSIS",
+          `toDF has ${names.length} names for the columns ${items.map(({ name }) => quoteName(name)).join(", ")}`,
+        );
+      return project(
+        input,
+        items.map(({ name, value, declared }, index) => ({ name: names[index] ?? name, value, declared })),
+      );
+    };
+    return this.derive("toDF", build, names);
+  }
+
+  /** Replaces the column `name` in place, also if it is written in another case, or appends it. */
+  withColumn<K extends string, V>(
+    name: K,
+    column: (c: Columns<T & Q>) => Column<V>,
+  ): FrameOf<Kind, Simplify<Omit<T, K> & { [P in K]: V }>, Q> {
+    requireNames([name], "withColumn");
+    const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
+      requireColumn(evaluate(column, "withColumn"), "withColumn"),
+    );
+    return this.#withColumns("withColumn", [[name, value]], (input, builder) => checkUnused(scopeOf(input), builder));
+  }
+
+  /**
+   * Replaces or appends several columns. Each is computed from the columns of this DataFrame, not from the others.
+   *
+   * @example orders.withColumns((c) => ({ net: c.total.div(1.2), large: c.total.gt(100) }))
+   * @see Spark's `Dataset.withColumns`
+   */
+  withColumns<S extends Selection>(
+    columns: (c: Columns<T & Q>) => S,
+  ): FrameOf<Kind, Simplify<Omit<T, keyof S> & Selected<S>>, Q> {
+    return this.#withColumns("withColumns", ...this.#selection("withColumns", columns));
+  }
+
+  /** Renames a column in place. */
+  withColumnRenamed<From extends ColumnName<T>, To extends string>(
+    from: From,
+    to: To,
+  ): FrameOf<Kind, Simplify<Omit<T, From> & { [P in To]: T[From] }>, Q> {
+    requireNames([from, to], "withColumnRenamed");
+    return this.#rename("withColumnRenamed", [[from, to]], [from]);
+  }
+
+  /**
+   * Renames columns in place, one after the other. A name that the DataFrame lacks is ignored. An action fails with
+   * `SQL_ANALYSIS` if two columns get the same name.
+   *
+   * @example orders.withColumnsRenamed({ country: "land", total: "amount" })
+   * @see Spark's `Dataset.withColumnsRenamed`
+   */
+  withColumnsRenamed<U, const M extends Readonly<Record<string, string>>>(
+    this: FrameOf<Kind, U>,
+    names: M,
+  ): FrameOf<Kind, { [K in keyof U as K extends keyof M ? M[K] : K]: U[K] }>;
+  withColumnsRenamed(names: Readonly<Record<string, string>>): unknown {
+    if (!isRecord(names) || names instanceof Map)
+      throw invalidArgument("withColumnsRenamed", "an object of the new names by the old ones", names);
+    const pairs = Object.entries<string>(names);
+    requireNames(pairs.flat(), "withColumnsRenamed");
+    return this.#rename("withColumnsRenamed", pairs, []);
+  }
+
+  /**
+   * Turns columns into rows. Each row gives one row for each of `values`, with the `ids`, the name of that column, and its
+   * value, even if that is null. If `values` is null, they are all other columns. An action fails unless they have a common type.
+   *
+   * @example orders.unpivot("country", ["id", "total"], "measure", "value")
+   * @see Spark's `Dataset.unpivot`
+   */
+  unpivot<
+    U,
+    Id extends ColumnName<U>,
+    Name extends string,
+    Value extends string,
+    K extends ColumnName<U> = Exclude<ColumnName<U>, Id>,
+  >(
+    this: FrameOf<Kind, U>,
+    ids: Id | readonly Id[],
+    values: K | readonly K[] | null,
+    nameColumn: Name,
+    valueColumn: Value,
+  ): FrameOf<Kind, Simplify<Pick<U, Id> & Record<Name, string> & Record<Value, U[K]>>>;
+  unpivot(ids: unknown, values: unknown, nameColumn: string, valueColumn: string): unknown {
+    const kept = nameList(ids, "unpivot", 0);
+    const turned = values === null ? undefined : nameList(values, "unpivot", 1);
+    const added = [nameColumn, valueColumn] as const;
+    requireNames([...added], "unpivot");
+    return this.derive(
+      "unpivot",
+      (input) => frames.unpivot(input, kept, turned, added),
+      frames.plainNames([...kept, ...added], this.node.names) ?? null,
+    );
+  }
+
+  /**
+   * Qualifies all columns, so that `name.column` means this side's column after a join. It renames nothing: rows and files
+   * have the plain names.
+   *
+   * @example orders.alias("a").join(orders.alias("b"), (a, b) => a.total.lt(b.total)).select("a.country", "b.total")
+   * @see Spark's `Dataset.alias`
+   */
+  alias<U, Name extends string>(this: FrameOf<Kind, U>, name: Name): FrameOf<Kind, U, Qualified<U, Name>>;
+  alias(name: string): unknown {
+    requireNames([name], "alias");
+    return this.derive("alias", (input) => frames.alias(input, name));
+  }
+
+  /** Removes columns. After a join, `price` removes that column of both sides, and `t.price` that of one. */
+  drop<K extends ColumnName<T & Q>>(...names: K[]): FrameOf<Kind, Simplify<Omit<T, K>>, Q> {
+    requireNames(names, "drop");
+    const known = this.node.names;
+    const kept = frames.plainNames(names, known) && frames.withoutNames(known, names);
+    return this.derive("drop", (input) => frames.drop(input, names), kept ?? null);
+  }
+
+  /**
+   * Replaces a struct column in place by its fields, like Spark's `select("name.*")`. An action fails with `SQL_ANALYSIS`
+   * if the column is not a struct, or if a field has the name of another column.
+   *
+   * @example people.unnest("address").select("name", "city")
+   */
+  unnest<U, K extends ColumnName<U>>(this: FrameOf<Kind, U, Q>, name: K): FrameOf<Kind, Unnested<U, K>, Q>;
+  unnest(name: string): unknown {
+    requireNames([name], "unnest");
+    return this.derive("unnest", (input, builder) => frames.unnest(input, name, builder), null);
+  }
+
+  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. Warns of numeric columns that cannot. */
+  fillna(value: FillValue, options?: SubsetOptions<ColumnName<T & Q>>): FrameOf<Kind, T, Q>;
+  /**
+   * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
+   *
+   * @example orders.fillna({ total: 0 })
+   * @see Spark's `DataFrame.fillna`
+   */
+  fillna<V extends { readonly [K in keyof T]?: FillValue }>(
+    values: V,
+  ): FrameOf<Kind, { [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }, Q>;
+  fillna(given: unknown, options: object = {}): unknown {
+    const subset = subsetOf(options, "fillna");
+    const entries = isFillValue(given) ? undefined : isRecord(given) ? Object.entries(given) : [];
+    if (entries !== undefined && (entries.length === 0 || !entries.every(([, value]) => isFillValue(value))))
+      throw invalidArgument(
+        "fillna",
+        "a string, number, bigint, boolean or Date, or an object of them by column",
+        given,
+      );
+    const values = copyOfData(entries === undefined ? (given as FillValue) : new Map(entries as [string, FillValue][]));
+    return this.derive("fillna", (input, builder) => fillMissing(input, values, builder, subset));
+  }
+
+  /**
+   * Replaces a value by another or by null, in all columns that can hold it, or in those of `subset`. An action fails with
+   * `SQL_ANALYSIS` if such a column cannot hold the new value.
+   *
+   * @example orders.replace("FR", "France", { subset: ["country"] })
+   * @see Spark's `DataFrame.replace`
+   */
+  replace(
+    old: FillValue | readonly FillValue[],
+    value: FillValue | null | readonly (FillValue | null)[],
+    options?: SubsetOptions<ColumnName<T & Q>>,
+  ): FrameOf<Kind, T, Q>;
+  /** Replaces each key of a Map, or of an object, by its value. */
+  replace(
+    replacements: ReadonlyMap<FillValue, FillValue | null> | Readonly<Record<string, string | null>>,
+    options?: SubsetOptions<ColumnName<T & Q>>,
+  ): FrameOf<Kind, T, Q>;
+  replace(first: unknown, second?: unknown, third?: unknown): unknown {
+    const hasPairs = first instanceof Map || (isRecord(first) && !isFillValue(first));
+    const subset = subsetOf((hasPairs ? second : third) ?? {}, "replace");
+    const olds = [first].flat();
+    let pairs: unknown[][] = olds.map((old, index) => [old, Array.isArray(second) ? second[index] : second]);
+    if (hasPairs) pairs = first instanceof Map ? [...first] : Object.entries(first);
+    const isPair = ([old, value]: unknown[]) => isFillValue(old) && (value === null || isFillValue(value));
+    if (!pairs.every(isPair) || (Array.isArray(second) && second.length !== olds.length))
+      throw invalidArgument("replace", "strings, numbers, booleans or Dates, and a new value or null for each", first);
+    const replacements = copyOfData(new Map(pairs as [FillValue, FillValue | null][]));
+    return this.derive("replace", (input, builder) => replaceValues(input, replacements, builder, subset));
+  }
+
+  /**
+   * Removes the rows that have null or NaN.
+   *
+   * @example orders.dropna({ subset: ["total"] })
+   * @see Spark's `DataFrame.dropna`
+   */
+  dropna(options: DropnaOptions<ColumnName<T & Q>> = {}): FrameOf<Kind, T, Q> {
+    checkOptions(options, "dropna", ["how", "thresh", "subset"]);
+    const { how = "any", thresh } = options;
+    if (how !== "any" && how !== "all") throw invalidArgument("dropna", '"any" or "all" as how', how);
+    if (thresh !== undefined) requireInteger(thresh, "dropna", "thresh", 0);
+    const subset = options.subset === undefined ? undefined : ([options.subset].flat() as unknown[]);
+    if (subset !== undefined) requireNames(subset, "dropna", 1);
+    return this.derive("dropna", (input, builder) =>
+      dropMissing(input, { how, thresh, subset: subset as string[] | undefined }, builder),
+    );
+  }
+
+  /**
+   * Keeps the rows for which the condition is true. Combine conditions with `and` and `or`, never with `&&` or `||`.
+   *
+   * @throws INVALID_ARGUMENT if the function builds a condition and does not use it
+   */
+  where(condition: (c: Columns<T & Q>) => Condition): FrameOf<Kind, T, Q> {
+    const [{ node }, checkUnused] = trackColumns("where", "condition", () =>
+      requireColumn(evaluate(condition, "where"), "where"),
+    );
+    return this.derive("where", async (input, builder) => {
+      await checkUnused(scopeOf(input), builder);
+      return frames.withWiderRows(input, [node], builder, (rows, conditions) => conditions.reduce(filter, rows));
+    });
+  }
+
+  /** The same as `where`. */
+  filter(condition: (c: Columns<T & Q>) => Condition): FrameOf<Kind, T, Q> {
+    return this.where(condition);
+  }
+
+  /** Removes duplicate rows. */
+  distinct(): FrameOf<Kind, T, Q> {
+    return this.dropDuplicates();
+  }
+
+  /**
+   * Keeps one row for each combination of the named columns, or of all columns. It is the first in the order of a preceding
+   * `orderBy`, or else of the files. After a join or a grouping it is any, but the same in every action.
+   */
+  dropDuplicates(...names: ColumnName<T & Q>[]): FrameOf<Kind, T, Q> {
+    requireNames(names, "dropDuplicates");
+    const keyNames = names.length === 0 ? ["*"] : names;
+    return this.derive("dropDuplicates", async (rows, builder) => {
+      const input = await frames.withComparableKeys(rows, keyNames, builder);
+      const keys = new Set(columnsNamed(input, keyNames).map(({ id }) => id));
+      return { kind: "distinct", input, keys: [...keys], columns: input.columns };
+    });
+  }
+
+  /**
+   * Declares a timestamp column as the event time of a stream. As in Spark, it does nothing to a DataFrame, so that one
+   * function can transform both.
+   *
+   * @experimental
+   */
+  withWatermark(name: ColumnName<T & Q>, delay: number | string): FrameOf<Kind, T, Q> {
+    requireNames([name], "withWatermark");
+    parseDuration(delay, "withWatermark");
+    return this.derive("withWatermark", (input) => {
+      findColumn(input.columns, name);
+      return input;
+    });
+  }
+
+  /**
+   * Joins on equal values of the named columns, which come first in the result and appear once. Null keys match nothing.
+   * Both sides may have other columns of the same name. Use `alias` to tell them apart, because rows cannot have both.
+   */
+  join<L, LQ, R, RQ, K extends ColumnName<L> & ColumnName<R>, How extends JoinType = "inner">(
+    this: FrameOf<Kind, L, LQ>,
+    other: DataFrame<R, RQ>,
+    on: K | readonly K[],
+    how?: How,
+  ): FrameOf<Kind, Joined<L, R, K, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
+  /** Joins on any condition. The result has all columns of both sides, except in a semi or anti join. */
+  join<L, LQ, R, RQ, How extends JoinType = "inner">(
+    this: FrameOf<Kind, L, LQ>,
+    other: DataFrame<R, RQ>,
+    on: (left: Columns<L & LQ>, right: Columns<R & RQ>) => Condition,
+    how?: How,
+  ): FrameOf<Kind, Joined<L, R, never, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
+  join(other: unknown, on: unknown, type: JoinType = "inner"): unknown {
+    const how = joinKind(type);
+    if (typeof on === "function") {
+      refuseIgnoredDefaults(on, "join", "rows");
+      const [{ node }, checkUnused] = trackColumns("join", "condition", () =>
+        requireColumn(on(columnsOf("left"), columnsOf("right")), "join"),
+      );
+      return this.combine(
+        "join",
+        other,
+        async (left, right, builder) => {
+          const scope = scopeOf(left, right);
+          await checkUnused(scope, builder);
+          return join(left, right, how, [await builder.bind(node, scope)]);
+        },
+        (left, right) => joinedNames(left, right, [], how),
+      );
+    }
+    const names = [on].flat();
+    requireNames(names, "join", 1);
+    return this.combine(
+      "join",
+      other,
+      (left, right) => joinOnKeys(left, right, how, names),
+      (left, right) => joinedNames(left, right, names, how),
+    );
+  }
+
+  /** Returns every combination of a row of this DataFrame and a row of the other. */
+  crossJoin<L, LQ, R, RQ>(
+    this: FrameOf<Kind, L, LQ>,
+    other: DataFrame<R, RQ>,
+  ): FrameOf<Kind, Simplify<SideBySide<L, R>>, JoinedQualifiers<LQ, RQ, "inner">>;
+  crossJoin(other: unknown): unknown {
+    return this.combine(
+      "crossJoin",
+      other,
+      (left, right) => join(left, right, "inner", []),
+      (left, right) => joinedNames(left, right, [], "inner"),
+    );
+  }
+
+  /** Groups by the named columns. Nulls form a group. */
+  groupBy<U, UQ, K extends ColumnName<U & UQ>>(
+    this: FrameOf<Kind, U, UQ>,
+    ...names: K[]
+  ): GroupedData<U & UQ, Picked<U, UQ, K>, UQ, Kind>;
+  groupBy(...names: string[]): unknown {
+    return this.group("groupBy", names, "");
+  }
+
+  /** Aggregates all rows into one. */
+  agg<S extends Selection>(aggregates: (c: Columns<T & Q>) => S): FrameOf<Kind, Selected<S>> {
+    return this.group<object, unknown>("agg", [], "").agg(aggregates) as never;
+  }
+
+  /** Returns the names of the columns, and their types as DuckDB's `DESCRIBE` writes them. */
+  async schema(options: ActionOptions = {}): Promise<{ name: string; type: string }[]> {
+    return this.run("schema", options, (query) => query.schema(), true);
+  }
+
+  /**
+   * Returns the names of the columns.
+   *
+   * @example for (const name of await orders.columns()) console.log(name)
+   */
+  columns<U>(this: FrameOf<Kind, U>, options?: ActionOptions): Promise<ColumnName<U>[]>;
+  async columns(options: ActionOptions = {}): Promise<string[]> {
+    return this.run("columns", options, async (query) => query.columns.map(({ name }) => name), true);
+  }
+
+  /**
+   * Prints the columns and their nested fields as a tree, with DuckDB's names of the types.
+   *
+   * @example await orders.printSchema()
+   */
+  async printSchema(options: ActionOptions = {}): Promise<void> {
+    console.log(await this.run("printSchema", options, async (query) => schemaTree(query.columns), true));
+  }
+
+  /** Makes `console.log` print the names of the columns. Those of files and of SQL text are known after an action. */
+  [Symbol.for("nodejs.util.inspect.custom")](): string {
+    const { names } = this.node;
+    return `${this.constructor.name} [${names?.join(", ") ?? "the columns are known after an action, such as await df.schema()"}]`;
+  }
+
+  /** @internal */
+  protected run<R>(
+    method: string,
+    options: ActionOptions,
+    use: (query: BoundQuery) => Promise<R>,
+    isDryRun = false,
+  ): Promise<R> {
+    checkOptions(options, method, ["signal"]);
+    return this.session.run(this.node, { site: new CallSite(method), signal: options.signal, isDryRun }, use);
+  }
+
+  /** @internal `names` are those of the result's columns, or null if they are not known. By default they are unchanged. */
+  protected derive<U, UQ = unknown>(
+    method: string,
+    build: Build,
+    names: frames.Names | null = this.node.names,
+    others: readonly QueryNode[] = [],
+  ): FrameOf<Kind, U, UQ> {
+    const { session, node } = this;
+    const frame = this.create({
+      site: new CallSite(method),
+      names: names ?? undefined,
+      origin: node,
+      inputs: () => [node, ...others],
+      plansInputsApart: method === "repartition",
+      build: async (builder) => build(await builder.resolve(node), builder),
+    });
+    return frame as FrameOf<Kind, U, UQ>;
+  }
+
+  /** Runs a callback that may enumerate the columns. The check fails if it has seen other names than an action finds. */
+  #selection(method: string, callback: unknown): [[string, Column][], Check] {
+    let listed: frames.Names;
+    const list = () => {
+      listed = this.node.names;
+      return listed;
+    };
+    const [columns, checkUnused] = trackColumns(method, "columns", () => selectionOf(callback, method, list));
+    const check: Check = async (input, builder) => {
+      if (
+        listed !== undefined &&
+        listed.join("\0") !==
+          visibleColumns(input)
+            .map(({ name }) => name)
+            .join("\0")
+      )
+        throw unknownColumns();
+      await checkUnused(scopeOf(input), builder);
+    };
+    return [columns, check];
+  }
+
+  #withColumns<U, UQ>(
+    method: string,
+    columns: readonly (readonly [string, Column])[],
+    check: Check,
+  ): FrameOf<Kind, U, UQ> {
+    const added = columns.map(([name]) => name);
+    const build: Build = async (input, builder) => {
+      await check(input, builder);
+      requireDistinct(added);
+      return frames.withItems(input, await frames.bindItems(columns, input, builder));
+    };
+    const { names } = this.node;
+    const byLowerCase = names && new Map([...names, ...added].map((name) => [name.toLowerCase(), name]));
+    return this.derive(method, build, byLowerCase && [...byLowerCase.values()]);
+  }
+
+  /** `required` are the columns that must exist. */
+  #rename<U, UQ>(
+    method: string,
+    pairs: readonly (readonly [string, string])[],
+    required: readonly string[],
+  ): FrameOf<Kind, U, UQ> {
+    const build: Build = (input) => {
+      for (const name of required) {
+        if (matchingColumns(input.columns, name).length === 0) throw missingColumn(input.columns, name);
+      }
+      return frames.rename(input, pairs);
+    };
+    const known = this.node.names;
+    const renamed = (old: string) => pairs.reduce((name, [from, to]) => (sameName(name, from) ? to : name), old);
+    const isPlain =
+      frames.plainNames(
+        pairs.map(([from]) => from),
+        known,
+      ) !== undefined;
+    return this.derive(method, build, (isPlain && known?.map(renamed)) || null);
+  }
+
+  /** @internal */
+  protected combine<U, UQ>(
+    method: string,
+    other: unknown,
+    build: (left: Frame, right: Frame, builder: QueryBuilder) => Frame | Promise<Frame>,
+    namesOf = (left: frames.Names, _right: frames.Names) => left,
+  ): FrameOf<Kind, U, UQ> {
+    const node = this.otherSide(other, method);
+    return this.derive(
+      method,
+      async (left, builder) => build(left, await builder.resolve(node), builder),
+      namesOf(this.node.names, node.names) ?? null,
+      [node],
+    );
+  }
+
+  /** @internal */
+  protected group<Keys, KeysQ>(
+    method: string,
+    names: readonly string[],
+    grouping: AggregateFrame["grouping"],
+  ): GroupedData<T & Q, Keys, KeysQ, Kind> {
+    requireNames(names, method);
+    return new GroupedData((aggregates, pivoted) => {
+      const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
+      if (pivoted !== undefined && this.isStreaming) throw notOnStreams("pivot");
+      if (pivoted !== undefined && grouping !== "")
+        throw new VolleyError("INVALID_ARGUMENT", `pivot follows groupBy, not ${method}`);
+      const build: Build = async (rows, builder) => {
+        const input = await frames.withComparableKeys(rows, names, builder);
+        await checkUnused(scopeOf(input), builder);
+        const items = await frames.bindItems(columns, input, builder);
+        if (pivoted === undefined) return frames.aggregate(input, frames.itemsNamed(input, names), items, grouping);
+        const { column, values } = pivoted;
+        const found =
+          values === undefined ? await findPivot(this.node, column, builder) : { column, values, isText: false };
+        return pivot(input, names, found, items, builder);
+      };
+      const keys = pivoted === undefined ? frames.plainNames(names, this.node.names) : undefined;
+      return this.derive("agg", build, keys === undefined ? null : [...keys, ...columns.map(([name]) => name)]);
+    });
+  }
+
+  /** @internal Returns an instance of this class for a node. */
+  protected abstract create(node: QueryNode): unknown;
+
+  /** @internal Returns the node through which a join or a set operation reads its other side. */
+  protected otherSide(other: unknown, method: string): QueryNode {
+    return nodeOf(other, this.session, method);
+  }
+}
+
+/** Returns the definition of a DataFrame that is used in a query of `session`. */
+export function nodeOf(frame: unknown, session: SessionState, method: string): QueryNode {
+  if (!(frame instanceof BaseDataFrame)) throw invalidArgument(method, "a DataFrame", frame);
+  if (frame.isStreaming) throw misplacedStream(method);
+  if (frame.session.context === session.context) return frame.node;
+  throw new VolleyError("INVALID_ARGUMENT", `${method}: the DataFrames belong to different contexts`);
+}
+
+function subsetOf(options: object, method: string): string[] | undefined {
+  checkOptions(options, method, ["subset"]);
+  if (!("subset" in options) || options.subset === undefined) return undefined;
+  return nameList(options.subset, method, 1);
+}
+
+/** Returns one name, or an array of at least `least` names, as a new array. */
+function nameList(given: unknown, method: string, least: number): string[] {
+  const names: unknown[] = [given].flat();
+  requireNames(names, method, least);
+  return names;
+}
+
+function unknownColumns(): VolleyError {
+  return new VolleyError(
+    "INVALID_ARGUMENT",
+    "the columns cannot be listed or spread here, because only an action finds their names. Use withColumns to keep " +
+      "all columns, drop to remove some, or await columns() for the names",
+  );
+}
+
+/** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
+export function columnsOf(side?: string, list = (): frames.Names => undefined): object {
+  const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, side) : undefined);
+  const ownKeys = () => {
+    const names = list();
+    if (names === undefined) throw unknownColumns();
+    return [...new Set(names)];
+  };
+  return new Proxy({}, { get, ownKeys, getOwnPropertyDescriptor: () => ({ enumerable: true, configurable: true }) });
+}
+
+export function evaluate(callback: unknown, method: string, list?: () => frames.Names): unknown {
+  if (typeof callback !== "function")
+    throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
+  refuseIgnoredDefaults(callback, method, "rows");
+  return callback(columnsOf(undefined, list));
+}
+
+function selectionOf(callback: unknown, method: string, list?: () => frames.Names): [string, Column][] {
+  const selection = evaluate(callback, method, list);
+  if (!isRecord(selection) || selection instanceof Column) {
+    throw invalidArgument(
+      method,
+      "a function that returns named columns, such as (c) => ({ total: c.total })",
+      selection,
+    );
+  }
+  requireNames(Object.keys(selection), method, 1);
+  return Object.entries(selection).map(([name, column]) => [name, requireColumn(column, method)]);
+}

@@ -1,0 +1,100 @@
+/**
+ * Decides what a stream can compute. Only the nodes and the traits that are listed here are allowed, because anything that
+ * looks at other rows would silently see only those of one batch.
+ */
+
+import { VolleyError } from "volley";
+import type { Trait } from "../base/traits.js";
+import { factsOf, hasTrait } from "../expression/facts.js";
+import { type Bound, childrenOf } from "../expression/node.js";
+import { type Frame, inputsOf, ownFacts } from "../frame/node.js";
+
+const OF_ONE_ROW: readonly Trait[] = ["text", "placeholder", "star", "udf", "clock", "random", "generator", "hugeint"];
+
+/** The traits that each kind of node may have. */
+const ALLOWED_TRAITS: Partial<Record<Frame["kind"], readonly Trait[]>> = {
+  scan: [],
+  watermark: [],
+  select: OF_ONE_ROW,
+  text: OF_ONE_ROW,
+  join: [...OF_ONE_ROW, "join"],
+  distinct: ["distinct", "ordered", "unstable"],
+  // The aggregates themselves are checked by their names.
+  aggregate: [...OF_ONE_ROW, "aggregate", "sum", "unstable"],
+};
+
+/** The entries of the table of functions whose SQL has only aggregates that partial-aggregates.ts can split. */
+const ALLOWED_AGGREGATES = /^(count|count_if|sum|avg|mean|min|max|stddev(_pop|_samp)?|var(iance|_pop|_samp))$/;
+
+const IN_FOREACH_BATCH = "To apply it to each batch, use foreachBatch";
+const AFTER_TO_STREAM = "call toStream(), and then";
+const WINDOW_ADVICE = `For each batch, use foreachBatch. Across batches, ${AFTER_TO_STREAM} flatMapGroupsWithState`;
+
+const TRAIT_ADVICE: Partial<Record<Trait, string>> = {
+  window: WINDOW_ADVICE,
+  aggregate: "Aggregate with groupBy or agg, or each batch in foreachBatch",
+  distinct: "Use dropDuplicates, or foreachBatch",
+  draw: "Leave out the seed, or use foreachBatch",
+};
+
+export function notOnStreams(name: string, advice = IN_FOREACH_BATCH): VolleyError {
+  return new VolleyError("SQL_UNSUPPORTED", `a streaming DataFrame does not support ${name}. ${advice}`);
+}
+
+export function unsupportedAggregate(name: string): VolleyError {
+  return notOnStreams(
+    `the aggregate ${name}`,
+    "It has count, sum, avg, min, max, the variances and the standard deviations. " +
+      `For others, use foreachBatch, or ${AFTER_TO_STREAM} groupByKey and aggregate`,
+  );
+}
+
+/** The error for a stream in the place of a static DataFrame. */
+export function misplacedStream(method: string): VolleyError {
+  const advice = /join$/i.test(method)
+    ? "Write stream.join(table). For a join of two streams, call toStream() on both, and use their join"
+    : "Use the DataFrame that foreachBatch receives";
+  return new VolleyError("SQL_UNSUPPORTED", `${method} cannot take a streaming DataFrame. ${advice}`);
+}
+
+/** Returns the nodes through which the rows of the stream pass, from its scan to `root`. */
+export function pathOfStream(root: Frame): Frame[] {
+  const path: Frame[] = [];
+  for (let frame: Frame | undefined = root; frame !== undefined; frame = inputsOf(frame)[0]) path.push(frame);
+  return path.reverse();
+}
+
+/** @throws SQL_UNSUPPORTED unless a stream can compute the frame */
+export function requireIncremental(root: Frame): void {
+  let isAggregated = false;
+  for (const frame of pathOfStream(root)) {
+    const allowed = ALLOWED_TRAITS[frame.kind];
+    if (allowed === undefined) throw notOnStreams(frame.kind);
+    const refused = [...ownFacts(frame).traits].filter(([trait]) => !allowed.includes(trait));
+    const [trait, cause] = refused.find(([each]) => each in TRAIT_ADVICE) ?? refused[0] ?? [];
+    if (trait !== undefined) throw notOnStreams(describeTrait(trait, cause), TRAIT_ADVICE[trait]);
+    if (frame.kind === "join" && (frame.how === "right" || frame.how === "full"))
+      throw notOnStreams(`a ${frame.how} join`, `A later row of the stream could still match. ${IN_FOREACH_BATCH}`);
+    if (frame.kind === "aggregate") frame.values.forEach(requireAllowedAggregates);
+    const method = { aggregate: "groupBy or agg", distinct: "dropDuplicates", watermark: "withWatermark" }[
+      frame.kind as string
+    ];
+    if (isAggregated && method !== undefined)
+      throw notOnStreams(`${method} after an aggregation`, `Use foreachBatch, or ${AFTER_TO_STREAM} its operators`);
+    isAggregated ||= frame.kind === "aggregate";
+  }
+}
+
+function describeTrait(trait: Trait, cause: string = trait): string {
+  if (trait === "window") return `the window function ${cause}`;
+  if (trait === "aggregate") return `the aggregate ${cause} here`;
+  if (trait === "draw") return "rand and randn with a seed";
+  return cause === "SUBQUERY" ? "a subquery" : cause;
+}
+
+function requireAllowedAggregates(node: Bound): void {
+  const isAggregate = node.kind === "call" && hasTrait(factsOf({ ...node, operands: [] }), "aggregate");
+  if (isAggregate && !ALLOWED_AGGREGATES.test(node.name))
+    throw unsupportedAggregate(node.name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()));
+  childrenOf(node).forEach(requireAllowedAggregates);
+}
