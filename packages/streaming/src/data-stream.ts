@@ -382,7 +382,7 @@ export class DataStream<T> {
    *
    * @experimental
    */
-  toDF(session: SqlSession): StreamingDataFrame<StoredAs<T>>;
+  toDF<U>(this: DataStream<U>, session: SqlSession): StreamingDataFrame<StoredAs<U>>;
   toDF(session: SqlSession, schema?: unknown): unknown {
     const stream = {
       context: this.#context,

@@ -532,7 +532,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     names: frames.Names | null = this.node.names,
     others: readonly QueryNode[] = [],
   ): FrameOf<Kind, U, UQ> {
-    const { session, node } = this;
+    const { node } = this;
     const frame = this.create({
       site: new CallSite(method),
       names: names ?? undefined,

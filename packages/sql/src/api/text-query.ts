@@ -155,7 +155,7 @@ function requireParameter(value: unknown): unknown {
       "INVALID_ARGUMENT",
       "sql cannot read an RDD. Convert it with session.createDataFrame(rdd), and put that DataFrame into the query",
     );
-  const isInvalid = [Column, DataFrame, Identifier, Promise, Function].some((type) => value instanceof type);
+  const isInvalid = [Column, BaseDataFrame, Identifier, Promise, Function].some((type) => value instanceof type);
   if (isInvalid || value === undefined) throw invalidArgument("sql", "values as parameters (use null for NULL)", value);
   return value;
 }

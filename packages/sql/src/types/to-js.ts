@@ -138,7 +138,7 @@ function toInteger(value: bigint, { bigints, keepsDigits, label }: ToJsOptions):
   throw new VolleyError(
     "SQL_UNSAFE_INTEGER",
     `${label} has the value ${value}, which a number cannot hold exactly. ` +
-      "Pass { bigints: true } to the action, or cast the value to DOUBLE or VARCHAR",
+      "Pass { bigints: true } to the action, as in toStream({ bigints: true }) on a stream, or cast the value to DOUBLE or VARCHAR",
   );
 }
 

@@ -1,4 +1,4 @@
-import { type DeltaLogOptions, type ReadDeltaOptions, type VolleyContext, VolleyError } from "volley";
+import { type DeltaLogOptions, type RDD, type ReadDeltaOptions, type VolleyContext, VolleyError } from "volley";
 import { CallSite } from "volley/extend";
 import {
   checkFormatOptions,
