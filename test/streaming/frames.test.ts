@@ -142,7 +142,7 @@ describe("row by row", () => {
     await using query = await stamped()
       .union(stamped())
       .writeStream({
-        retry: { retries: 1, minDelayMs: 1 },
+        retry: { attempts: 2, minDelayMs: 1 },
         sink: {
           async addBatch(rdd, _, { batchTimeMs }) {
             if (attempts.push({ timeMs: batchTimeMs, rows: await rdd.collect() }) === 1) throw new Error("once");

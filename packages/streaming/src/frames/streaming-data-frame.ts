@@ -192,7 +192,7 @@ function defineFrameClass() {
     const refuse = () => {
       throw IncrementalDataFrame.refusal(name, METHOD_TO_ADVICE[name]);
     };
-    Object.defineProperty(StreamingFrame.prototype, name, value === undefined ? { get: refuse } : { value: refuse });
+    Object.defineProperty(StreamingFrame.prototype, name, { configurable: true, ...(value === undefined ? { get: refuse } : { value: refuse }) });
   }
   Object.defineProperty(StreamingFrame, "name", { value: "StreamingDataFrame" });
   return withArgumentCheck(StreamingFrame);
