@@ -628,7 +628,7 @@ export function operate<T>(name: OperationName, operands: readonly unknown[], pa
 }
 
 /** Returns a string that is part of the SQL, such as the name of a type. */
-function constant(text: string): Column<string> {
+export function constant(text: string): Column<string> {
   return new Column(stringLiteral(text));
 }
 

@@ -1,17 +1,20 @@
 /** Spark's functions of lists, maps and structs. */
 
+import { checkOptions } from "volley/extend";
 import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
 import { call, template } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { structOf } from "../spark/functions/nested.js";
+import { jsonMode } from "../spark/json.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import {
   Column,
   type Comparable,
   compose,
+  constant,
   type Declared,
   type ItemOf,
   type KeyOf,
@@ -154,8 +157,9 @@ export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<
  *
  * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>")
  */
-export function fromJson<T = Row>(column: Column<string | Missing>, schema: string): Column<T | null> {
-  return sparkFunction("from_json", [column, schema]);
+export function fromJson<T = Row>(column: Column<string | Missing>, schema: string, options: { readonly mode?: "FAILFAST" | "PERMISSIVE" } = {}): Column<T | null> {
+  checkOptions(options, "fromJson", ["mode"]);
+  return sparkFunction("from_json", [column, schema, constant(jsonMode(options.mode))]);
 }
 
 /**

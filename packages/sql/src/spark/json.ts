@@ -13,6 +13,7 @@ import { eachItem, failure, once, sortedMap } from "./templates.js";
 type Reader = (json: string) => string;
 
 const SCHEMA_TOKEN = /`(?:``|[^`])*`|\w+(?:\s*\([\d,\s]*\))?|\S/g;
+const ADVICE = `To get nulls instead, pass { mode: "PERMISSIVE" }, or map('mode', 'PERMISSIVE') in SQL`;
 const INTEGERS = "'BIGINT', 'UBIGINT'";
 
 /** For Spark's scalar types, the kinds of JSON values that they accept. */
@@ -25,8 +26,9 @@ const SCALARS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Spark turns a value of another kind into null, along with some of its neighbours. Here it fails. */
-function checked(kinds: string, type: string, read: Reader): Reader {
-  const problem = `does not fit the type ${type} in the schema of from_json`;
+function checked(kinds: string, type: string, mode: JsonMode, read: Reader): Reader {
+  if (mode === "PERMISSIVE") return (value) => once([value], (json) => `CASE WHEN json_type(${json}) IN (${kinds}) THEN ${read(json)} END`);
+  const problem = `does not fit the type ${type} in the schema of from_json. ${ADVICE}`;
   return (value) =>
     once(
       [value],
@@ -40,7 +42,10 @@ class SchemaParser {
   readonly #schema: string;
   readonly #tokens: string[];
 
-  constructor(schema: string) {
+  readonly #mode: JsonMode;
+
+  constructor(schema: string, mode: JsonMode) {
+    this.#mode = mode;
     this.#schema = schema;
     this.#tokens = schema.match(SCHEMA_TOKEN) ?? [];
   }
@@ -74,7 +79,7 @@ class SchemaParser {
       this.#accept(":");
       fields.push({ name: written.replace(/^`|`$/g, "").replaceAll("``", "`"), read: this.#type() });
     } while (this.#accept(","));
-    return checked("'OBJECT'", "struct", (json) => {
+    return checked("'OBJECT'", "struct", this.#mode, (json) => {
       const items = fields.map(
         ({ name, read }) =>
           `${quoteName(name)} := ${read(`json_extract(${json}, ${quoteString(`$${member(name)}`)})`)}`,
@@ -88,16 +93,16 @@ class SchemaParser {
     const name = (this.#tokens.shift() ?? "").toLowerCase().replace(/\s/g, "");
     const [, kinds] = SCALARS.find(([names]) => names.test(name)) ?? [];
     if (kinds !== undefined)
-      return checked(kinds, name, (json) =>
-        sparkCast(new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR")), name, TRY_CAST),
+      return checked(kinds, name, this.#mode, (json) =>
+        sparkCast(new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR")), name, this.#mode === "PERMISSIVE" ? "null" : TRY_CAST),
       );
     if (!["struct", "array", "map"].includes(name)) throw this.#invalid();
     this.#expect(...(name === "map" ? ["<", "string", ","] : ["<"]));
     const inner = name === "struct" ? this.#fields() : this.#type();
     this.#expect(">");
     if (name === "struct") return inner;
-    if (name === "array") return checked("'ARRAY'", name, (json) => eachItem(`json_extract(${json}, '$[*]')`, inner));
-    return checked("'OBJECT'", name, (json) =>
+    if (name === "array") return checked("'ARRAY'", name, this.#mode, (json) => eachItem(`json_extract(${json}, '$[*]')`, inner));
+    return checked("'OBJECT'", name, this.#mode, (json) =>
       sortedMap(`json_keys(${json})`, eachItem(`json_extract(${json}, '$.*')`, inner)),
     );
   }
@@ -117,14 +122,23 @@ function member(name: string): string {
 
 /** @throws INVALID_ARGUMENT */
 export function checkedSchema(schema: string): string[] {
-  new SchemaParser(schema).parse();
+  new SchemaParser(schema, "FAILFAST").parse();
   return [schema];
 }
 
-export function fromJson(value: string, schema: string): string {
+type JsonMode = "FAILFAST" | "PERMISSIVE";
+
+/** As in Spark, the case of the mode does not matter. Throws INVALID_ARGUMENT. */
+export function jsonMode(written: unknown = "FAILFAST"): JsonMode {
+  const mode = String(written).toUpperCase();
+  if (mode === "FAILFAST" || mode === "PERMISSIVE") return mode;
+  throw new VolleyError("INVALID_ARGUMENT", `from_json takes the mode PERMISSIVE or FAILFAST, not ${String(written)}`);
+}
+
+export function fromJson(value: string, schema: string, mode: JsonMode): string {
   const parsed = (text: string) => `CASE WHEN json_valid(${text}) THEN json(${text})
-    WHEN trim(${text}) <> '' THEN ${failure(text, "is not valid JSON, which from_json needs", "JSON")} END`;
-  return new SchemaParser(schema).parse()(once([value], parsed));
+    WHEN trim(${text}) <> '' THEN ${mode === "PERMISSIVE" ? "json('{}')" : failure(text, `is not valid JSON, which from_json needs. ${ADVICE}`, "JSON")} END`;
+  return new SchemaParser(schema, mode).parse()(once([value], parsed));
 }
 
 const PATH_STEP = /\.([^.[*]+)|\['([^'*]+)'\]|\[(\d+)\]/g;

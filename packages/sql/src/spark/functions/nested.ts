@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { quoteName } from "../../base/sql-text.js";
-import { checkedSchema, fromJson, getJsonObject, jsonPath } from "../json.js";
+import { checkedSchema, fromJson, getJsonObject, jsonMode, jsonPath } from "../json.js";
 import { constantText, type Operand, type Sql } from "../operand.js";
 import { sortedList } from "../ordering.js";
 import { eachItem, failure, keptItems, once, sortedMap } from "../templates.js";
@@ -130,7 +130,8 @@ export const NESTED_FUNCTIONS = {
   flatten: entry("lists", (value) =>
     once([value], (lists) => `CASE WHEN ${hasNoNull(lists)} THEN flatten(${lists}) END`),
   ),
-  from_json: entry("json schema", (text, schema) => fromJson(text.sql, constantText(schema)), {
+  from_json: entry("json schema", (text, schema, mode?: Operand) => fromJson(text.sql, constantText(schema), jsonMode(mode?.known.text)), {
+    operands: [2, 3],
     constant: { index: 1, convert: checkedSchema, shapesSql: true },
   }),
   get_json_object: entry("json path", getJsonObject, { constant: { index: 1, convert: jsonPath } }),

@@ -10,6 +10,7 @@ import { SPARK_FUNCTIONS, type SparkFunctionName, writeCall } from "../function-
 import { INPUT_ORDER, ROW_ID } from "../functions/aggregate.js";
 import type { Clauses, SparkFunction } from "../functions/entry.js";
 import { structOf } from "../functions/nested.js";
+import { jsonMode } from "../json.js";
 import { Operand, UNKNOWN } from "../operand.js";
 import { toRe2 } from "../regex.js";
 import { SYNONYMS } from "../synonyms.js";
@@ -393,10 +394,22 @@ class Translator {
     if (items.length < least || items.length > most) throw unsupported(`${name} with ${items.length} operands`);
     if (items.some((item) => is(item.at(-1), "*")) && (name !== "count" || items[0]?.length !== 1))
       throw unsupported(`* in ${name}`);
-    const operands = items.flatMap((item, index) =>
-      index === entry.constant?.index ? this.#constant(item, entry.constant, name) : [this.#argument(item)],
-    );
+    const operands = items.flatMap((item, index) => {
+      if (name === "from_json" && index === 2) return this.#jsonMode(item);
+      return index === entry.constant?.index ? this.#constant(item, entry.constant, name) : [this.#argument(item)];
+    });
     return { called, entry, operands: operands.map((sql) => new Operand(sql, UNKNOWN)) };
+  }
+
+  /** Returns the mode among the options of `from_json`, which are written as `map('mode', 'PERMISSIVE')`. */
+  #jsonMode([map, list, extra]: readonly Token[]): string[] {
+    if (!is(map, "map") || list?.kind !== "(" || extra !== undefined)
+      throw unsupported("from_json with options that are not written as map('mode', 'PERMISSIVE')");
+    const items = splitAtCommas(list.children);
+    const other = items.find((key, index) => index % 2 === 0 && (index > 0 || !/^mode$/i.test(sourceOf(key))));
+    if (other !== undefined) throw unsupported(`the option ${sourceOf(other)} of from_json`);
+    if (items.length === 0) return [];
+    return this.#constant(items[1] ?? [], { convert: (mode) => [jsonMode(mode)], shapesSql: true }, "from_json");
   }
 
   #struct(name: string, items: readonly Token[][]): string {
