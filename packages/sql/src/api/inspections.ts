@@ -20,7 +20,7 @@ import { deltaFieldsOf } from "../types/delta-types.js";
 import { databasesIn, hasTable, requireDatabase, tablesIn } from "./catalog.js";
 import { Identifier } from "./identifier.js";
 import type { SessionState } from "./session-state.js";
-import { Cursor, unsupportedStatement } from "./statements/cursor.js";
+import { Cursor, unsupportedStatement } from "../spark/text/cursor.js";
 import { joinName, type NamedTable, splitDatabase } from "./table-names.js";
 import { missingTable } from "./text-query.js";
 

@@ -33,7 +33,7 @@ import { DataFrame } from "./data-frame.js";
 import { withSchema } from "./projections.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
-import { parseSchema } from "./statements/parse-columns.js";
+import { parseSchema } from "../spark/text/parse-columns.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 

@@ -1,132 +1,29 @@
-/** `from_json` and `get_json_object`. Operands and results are SQL text. */
+/**
+ * `from_json` and `get_json_object`. Operands and results are SQL text. Check changes to `from_json` for speed too: a stream
+ * plans its SQL in every task.
+ */
 
 import { VolleyError } from "volley";
-import { quoteName, quoteString } from "../base/sql-text.js";
+import type { TableField, TableType } from "volley/formats";
+import { GENERATED_PREFIX, quoteName, quoteString } from "../base/sql-text.js";
+import { tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
-import { sparkCast } from "./casts.js";
+import { asDate, asInstant } from "./casts.js";
 import { floatingText } from "./numbers.js";
 import { Operand, type Sql } from "./operand.js";
-import { TRY_CAST } from "./parse-text.js";
 import { eachItem, failure, once, sortedMap } from "./templates.js";
-
-/** Converts a JSON value. */
-type Reader = (json: string) => string;
-
-const SCHEMA_TOKEN = /`(?:``|[^`])*`|\w+(?:\s*\([\d,\s]*\))?|\S/g;
-const ADVICE = `To get nulls instead, pass { mode: "PERMISSIVE" }, or map('mode', 'PERMISSIVE') in SQL`;
-const INTEGERS = "'BIGINT', 'UBIGINT'";
-
-/** For Spark's scalar types, the kinds of JSON values that they accept. */
-const SCALARS: readonly (readonly [RegExp, string])[] = [
-  [/^(byte|tinyint|short|smallint|int|integer|long|bigint)$/, INTEGERS],
-  [/^(float|real|double|decimal(\(\d+(,\d+)?\))?)$/, `${INTEGERS}, 'DOUBLE'`],
-  [/^boolean$/, "'BOOLEAN'"],
-  [/^string$/, `${INTEGERS}, 'BOOLEAN', 'VARCHAR'`],
-  [/^(date|timestamp)$/, "'VARCHAR'"],
-];
-
-/** Spark turns a value of another kind into null, along with some of its neighbours. Here it fails. */
-function checked(kinds: string, type: string, mode: JsonMode, read: Reader): Reader {
-  if (mode === "PERMISSIVE") return (value) => once([value], (json) => `CASE WHEN json_type(${json}) IN (${kinds}) THEN ${read(json)} END`);
-  const problem = `does not fit the type ${type} in the schema of from_json. ${ADVICE}`;
-  return (value) =>
-    once(
-      [value],
-      (json) => `CASE WHEN CASE WHEN json_type(${json}) IN (${kinds}) THEN TRUE WHEN json_type(${json}) <> 'NULL'
-        THEN ${failure(`CAST(${json} AS VARCHAR)`, problem, "BOOLEAN")} END THEN ${read(json)} END`,
-    );
-}
-
-/** Reads a schema in Spark's DDL: fields such as `a int, b array<string>`, or one struct, array or map. */
-class SchemaParser {
-  readonly #schema: string;
-  readonly #tokens: string[];
-
-  readonly #mode: JsonMode;
-
-  constructor(schema: string, mode: JsonMode) {
-    this.#mode = mode;
-    this.#schema = schema;
-    this.#tokens = schema.match(SCHEMA_TOKEN) ?? [];
-  }
-
-  parse(): Reader {
-    const reader = this.#tokens[1] === "<" ? this.#type() : this.#fields();
-    if (this.#tokens.length > 0) throw this.#invalid();
-    return reader;
-  }
-
-  #invalid(): VolleyError {
-    const example = "a int, b array<string>, c struct<d: double>, e map<string, date>";
-    return new VolleyError("INVALID_ARGUMENT", `from_json takes a schema such as "${example}", not "${this.#schema}"`);
-  }
-
-  #accept(token: string): boolean {
-    const isNext = this.#tokens[0]?.toLowerCase() === token;
-    if (isNext) this.#tokens.shift();
-    return isNext;
-  }
-
-  #expect(...tokens: string[]): void {
-    if (!tokens.every((token) => this.#accept(token))) throw this.#invalid();
-  }
-
-  #fields(): Reader {
-    const fields: { name: string; read: Reader }[] = [];
-    do {
-      const written = this.#tokens.shift() ?? "";
-      if (!/^(\w+|`.+`)$/.test(written)) throw this.#invalid();
-      this.#accept(":");
-      fields.push({ name: written.replace(/^`|`$/g, "").replaceAll("``", "`"), read: this.#type() });
-    } while (this.#accept(","));
-    return checked("'OBJECT'", "struct", this.#mode, (json) => {
-      const items = fields.map(
-        ({ name, read }) =>
-          `${quoteName(name)} := ${read(`json_extract(${json}, ${quoteString(`$${member(name)}`)})`)}`,
-      );
-      const names = fields.map(({ name }) => name);
-      return `CASE WHEN ${hasUniqueKeys(json, names)} THEN struct_pack(${items.join(", ")}) END`;
-    });
-  }
-
-  #type(): Reader {
-    const name = (this.#tokens.shift() ?? "").toLowerCase().replace(/\s/g, "");
-    const [, kinds] = SCALARS.find(([names]) => names.test(name)) ?? [];
-    if (kinds !== undefined)
-      return checked(kinds, name, this.#mode, (json) =>
-        sparkCast(new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR")), name, this.#mode === "PERMISSIVE" ? "null" : TRY_CAST),
-      );
-    if (!["struct", "array", "map"].includes(name)) throw this.#invalid();
-    this.#expect(...(name === "map" ? ["<", "string", ","] : ["<"]));
-    const inner = name === "struct" ? this.#fields() : this.#type();
-    this.#expect(">");
-    if (name === "struct") return inner;
-    if (name === "array") return checked("'ARRAY'", name, this.#mode, (json) => eachItem(`json_extract(${json}, '$[*]')`, inner));
-    return checked("'OBJECT'", name, this.#mode, (json) =>
-      sortedMap(`json_keys(${json})`, eachItem(`json_extract(${json}, '$.*')`, inner)),
-    );
-  }
-}
-
-/** Of a repeated key, Spark reads the last value and DuckDB the first, so this fails instead of being false. */
-function hasUniqueKeys(json: string, names: readonly string[]): string {
-  const keys = `list_filter(json_keys(${json}), lambda __key: __key IN (${names.map(quoteString).join(", ")}))`;
-  const problem = "repeats a key of the schema of from_json. Parse it with JSON.parse in a udf";
-  return `CASE WHEN ${once([keys], (found) => `len(${found}) = list_unique(${found})`)} THEN TRUE
-    ELSE ${failure(`CAST(${json} AS VARCHAR)`, problem, "BOOLEAN")} END`;
-}
-
-function member(name: string): string {
-  return `."${name.replace(/["\\]/g, "\\$&")}"`;
-}
-
-/** @throws INVALID_ARGUMENT */
-export function checkedSchema(schema: string): string[] {
-  new SchemaParser(schema, "FAILFAST").parse();
-  return [schema];
-}
+import { parseSchemaType } from "./text/parse-columns.js";
 
 type JsonMode = "FAILFAST" | "PERMISSIVE";
+/** With "WHOLE", a struct is null unless all of its fields fit. That finds the rows for `_corrupt_record`. */
+type Mode = JsonMode | "WHOLE";
+
+const ADVICE = `To get nulls instead, pass { mode: "PERMISSIVE" }, or map('mode', 'PERMISSIVE') in SQL`;
+const CORRUPT_RECORD = "_corrupt_record";
+const STRING = String.raw`"(?:[^"\\]|\\.)*"`;
+/** DuckDB accepts a trailing comma, `nan` and `inf`, and Spark does not. */
+const NOT_IN_SPARK = quoteString(String.raw`^(?:[^"]|${STRING})*(?:,\s*[]}]|nan|inf)`);
+const TOKEN = quoteString(String.raw`(?s)${STRING}|'(?:[^'\\]|\\.)*'|[^][{}"']+|.`);
 
 /** As in Spark, the case of the mode does not matter. Throws INVALID_ARGUMENT. */
 export function jsonMode(written: unknown = "FAILFAST"): JsonMode {
@@ -135,13 +32,161 @@ export function jsonMode(written: unknown = "FAILFAST"): JsonMode {
   throw new VolleyError("INVALID_ARGUMENT", `from_json takes the mode PERMISSIVE or FAILFAST, not ${String(written)}`);
 }
 
+/** @throws INVALID_ARGUMENT */
+export function checkedSchema(schema: string): string[] {
+  fromJson("NULL", schema, "FAILFAST");
+  return [schema];
+}
+
 export function fromJson(value: string, schema: string, mode: JsonMode): string {
-  const parsed = (text: string) => `CASE WHEN json_valid(${text}) THEN json(${text})
-    WHEN trim(${text}) <> '' THEN ${mode === "PERMISSIVE" ? "json('{}')" : failure(text, `is not valid JSON, which from_json needs. ${ADVICE}`, "JSON")} END`;
-  return new SchemaParser(schema, mode).parse()(once([value], parsed));
+  const type = parseSchemaType(schema, "from_json", ["struct <", "array <", "map <"]);
+  const readRecord = (json: string, text: string) => {
+    if (type.kind === "array" && type.element.kind === "struct")
+      return once([`CASE WHEN ${opens(json, "{")} THEN '[' || ${json} || ']' ELSE ${json} END`], (list) => read(list, type, mode));
+    if (type.kind !== "struct" || mode === "FAILFAST") return read(json, type, mode);
+    const record = readStruct(`CASE WHEN ${opens(json, "{")} THEN ${json} ELSE '{}' END`, type.fields, mode);
+    if (!type.fields.some(({ name }) => name === CORRUPT_RECORD)) return record;
+    return `struct_update(${record}, ${CORRUPT_RECORD} := CASE WHEN ${read(json, type, "WHOLE")} IS NULL THEN ${text} END)`;
+  };
+  return once([`CAST(${value} AS VARCHAR)`], (text) => {
+    const problem = `is not valid JSON, which from_json needs. ${ADVICE}`;
+    const otherwise = mode === "FAILFAST" ? failure(text, problem, "VARCHAR") : once([repaired(text)], ifValid);
+    const record = once([`coalesce(${ifValid(text)}, ${otherwise})`], (json) => readRecord(json, text));
+    return String.raw`CASE WHEN regexp_matches(${text}, '\S') THEN ${record} END`;
+  });
+}
+
+function ifValid(text: string): string {
+  return `CASE WHEN json_valid(${text}) AND NOT regexp_matches(${text}, ${NOT_IN_SPARK}) THEN ${text} END`;
+}
+
+/** Spark accepts strings in single quotes, and ignores what follows the first object or array. */
+function repaired(text: string): string {
+  const requoted = (token: string) => {
+    const inner = String.raw`replace(regexp_replace(${token}[2:-2], '\\(["''])|(\\.)', '\1\2', 'g'), '"', '\"')`;
+    return `CASE WHEN regexp_matches(${token}, '^["''].') THEN '"' || ${inner} || '"' ELSE ${token} END`;
+  };
+  return once([String.raw`regexp_extract_all(regexp_replace(${text}, '^\s+', ''), ${TOKEN})`], (tokens) => {
+    const steps = eachItem(tokens, (token) => `CASE WHEN ${token} IN ('{', '[') THEN 1 WHEN ${token} IN ('}', ']') THEN -1 ELSE 0 END`);
+    // The state is the depth, until that reaches 0. Then it is the negated position.
+    const end = `-list_reduce(CAST(${steps} AS BIGINT[]), lambda __depth, __step, __index:
+      CASE WHEN __depth <= 0 THEN __depth WHEN __depth + __step = 0 THEN -__index ELSE __depth + __step END)`;
+    return `array_to_string(${eachItem(`${tokens}[:greatest(${end}, 0)]`, requoted)}, '')`;
+  });
+}
+
+function opens(json: string, bracket: "{" | "["): string {
+  return String.raw`regexp_matches(${json}, '^\s*[${bracket}]')`;
+}
+
+/** Converts the JSON text of one value, in which JSON's null is NULL. What does not fit the type is null, or fails. */
+function read(json: string, type: TableType, mode: Mode): string {
+  const value = convert(json, type, mode);
+  if (mode !== "FAILFAST") return value;
+  const { sql } = tableSqlType(type);
+  const name = type.kind === "primitive" ? type.name : type.kind;
+  const error = failure(json, `does not fit the type ${name} in the schema of from_json. ${ADVICE}`, sql);
+  return `CASE WHEN ${json} IS NOT NULL THEN coalesce(${value}, ${error}) END`;
+}
+
+function convert(json: string, type: TableType, mode: Mode): string {
+  if (type.kind === "struct") return `CASE WHEN ${opens(json, "{")} THEN ${readStruct(json, type.fields, mode)} END`;
+  const members = (shape: unknown) => `${split(`'{"all":' || ${json} || '}'`, [["all", shape]])}."all"`;
+  if (type.kind === "array") return readAll(members(["JSON"]), type.element, mode);
+  if (type.kind === "map") {
+    if (tableSqlType(type.key).id !== "VARCHAR") throw unreadable("a map whose keys are not strings");
+    return once([members("MAP(VARCHAR, JSON)")], (map) =>
+      once([readAll(`map_values(${map})`, type.value, mode)], (values) => `CASE WHEN ${values} IS NOT NULL THEN ${sortedMap(`map_keys(${map})`, values)} END`),
+    );
+  }
+  const cast = (text: string) => `TRY_CAST(${text} AS ${tableSqlType(type).sql})`;
+  const when = (pattern: string, value: string) => `WHEN regexp_full_match(${json}, '${pattern}') THEN ${value}`;
+  const text = new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR"));
+  const whenString = (value: Sql) => `WHEN starts_with(${json}, '"') THEN ${value}`;
+  if (type.kind === "decimal") return `CASE ${when('"?[-+.,0-9eE]+"?', cast(`replace(replace(${json}, '"', ''), ',', '')`))} END`;
+  switch (type.name) {
+    case "byte":
+    case "short":
+    case "integer":
+    case "long":
+      return `CASE ${when("-?[0-9]+", cast(json))} END`;
+    case "float":
+    case "double":
+      return `coalesce(${cast(json)}, CASE ${when('"(NaN|[-+]?Infinity|[-+]INF)"', cast(text.sql))} END)`;
+    case "boolean":
+      return `CASE ${json} WHEN 'true' THEN TRUE WHEN 'false' THEN FALSE END`;
+    case "string":
+      return `CASE ${whenString(text)} ${when("-?[0-9]+[.eE].*", floatingText(`CAST(${json} AS DOUBLE)`))} ELSE ${json} END`;
+    case "date":
+      return `CASE ${whenString(asDate(text, "null"))} END`;
+    case "timestamp":
+      // An integer is Unix seconds. Larger ones would overflow.
+      return `CASE ${whenString(asInstant(text, "null"))} ${when("-?[1-7]?[0-9]{1,12}", `make_timestamptz(CAST(${json} AS BIGINT) * 1000000)`)} END`;
+    default:
+      throw unreadable(`the type ${type.name}`);
+  }
+}
+
+function unreadable(what: string): VolleyError {
+  return new VolleyError("INVALID_ARGUMENT", `from_json cannot read ${what}. Read strings, and convert them`);
+}
+
+/** Parses an object once, into a struct of its members. DuckDB keeps all digits of numbers only if it is asked for a decimal. */
+function split(json: string, shapes: readonly (readonly [name: string, shape: unknown])[]): string {
+  const structure = Object.fromEntries([...shapes, [`${GENERATED_PREFIX}digits`, "DECIMAL(38, 0)"]]);
+  return `json_transform(${json}, ${quoteString(JSON.stringify(structure))})`;
+}
+
+function readEach(list: string, type: TableType, mode: Mode): string {
+  return eachItem(`CAST(${list} AS VARCHAR[])`, (item) => read(item, type, mode));
+}
+
+/** As in Spark, one element that does not fit makes a whole list or map null. */
+function readAll(list: string, type: TableType, mode: Mode): string {
+  if (mode === "FAILFAST") return readEach(list, type, mode);
+  return once([list], (items) =>
+    once([readEach(items, type, mode)], (values) => `CASE WHEN list_count(${values}) = list_count(${items}) THEN ${values} END`),
+  );
+}
+
+/** The fields of one type are converted as one list, so that the time to plan grows with the types and not with the fields. */
+function readStruct(object: string, fields: readonly TableField[], mode: Mode): string {
+  const names = fields.map(({ name }) => name);
+  const typeNames = fields.map(({ type }) => tableSqlType(type).sql);
+  const groups = [...new Set(typeNames)].map((typeName) => fields.filter((_, index) => typeNames[index] === typeName));
+  const json = once([object], (text) => withLastKeysFirst(text, names, mode));
+  return once([split(json, names.map((name) => [name, "JSON"]))], (members) => {
+    const lists = groups.map((group) => {
+      const list = `[${group.map(({ name }) => `${members}.${quoteName(name)}`).join(", ")}]`;
+      return (mode === "WHOLE" ? readAll : readEach)(list, (group[0] as TableField).type, mode);
+    });
+    return once(lists, (...values) => {
+      if (mode === "WHOLE") return `CASE WHEN ${values.map((list) => `${list} IS NOT NULL`).join(" AND ")} THEN TRUE END`;
+      const items = fields.map((field) => {
+        const index = groups.findIndex((group) => group.includes(field));
+        return `${quoteName(field.name)} := ${values[index]}[${(groups[index]?.indexOf(field) ?? 0) + 1}]`;
+      });
+      return `struct_pack(${items.join(", ")})`;
+    });
+  });
+}
+
+/** Of a repeated key, Spark reads the last value and DuckDB the first. */
+function withLastKeysFirst(json: string, names: readonly string[], mode: Mode): string {
+  const keys = `list_filter(json_keys(${json}), lambda __key: __key IN (${names.map(quoteString).join(", ")}))`;
+  const members = `list_zip(json_keys(${json}), json_extract(${json}, '$.*'))`;
+  const reversed = eachItem(`list_reverse(${members})`, (pair) => `to_json(${pair}[1]) || ':' || ${pair}[2]`);
+  const otherwise = mode === "FAILFAST"
+    ? failure(json, `repeats a key of the schema of from_json. To read its last value, use the mode PERMISSIVE`, "VARCHAR")
+    : `'{' || array_to_string(${reversed}, ',') || '}'`;
+  return `CASE WHEN ${once([keys], (found) => `len(${found}) = list_unique(${found})`)} THEN ${json} ELSE ${otherwise} END`;
 }
 
 const PATH_STEP = /\.([^.[*]+)|\['([^'*]+)'\]|\[(\d+)\]/g;
+
+function member(name: string): string {
+  return `."${name.replace(/["\\]/g, "\\$&")}"`;
+}
 
 /** Converts Spark's path to DuckDB's. Throws SQL_UNSUPPORTED. */
 export function jsonPath(path: string): string[] {

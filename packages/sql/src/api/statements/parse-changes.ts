@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { is } from "../../spark/text/tokens.js";
-import { type Cursor, unsupportedStatement } from "./cursor.js";
+import { type Cursor, unsupportedStatement } from "../../spark/text/cursor.js";
 import type { Assignment, Statement, Target, WhenClause } from "./statement.js";
 
 export const QUERY_STARTS = ["select", "values", "with", "from", "table"];

@@ -1,8 +1,8 @@
 /** Parses CREATE, DROP and ALTER TABLE, after those words. */
 
 import { VolleyError } from "volley";
-import { type Cursor, unsupportedStatement } from "./cursor.js";
-import { parseColumn, parseColumnAfter } from "./parse-columns.js";
+import { type Cursor, unsupportedStatement } from "../../spark/text/cursor.js";
+import { parseColumn, parseColumnAfter } from "../../spark/text/parse-columns.js";
 import type { IfTaken, Statement } from "./statement.js";
 
 export function parseCreate(cursor: Cursor): Statement {

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { is, tokenize } from "../../spark/text/tokens.js";
-import { Cursor, unsupportedStatement } from "./cursor.js";
+import { Cursor, unsupportedStatement } from "../../spark/text/cursor.js";
 import { parseDelete, parseInsert, parseMerge, parseUpdate, QUERY_STARTS } from "./parse-changes.js";
 import { parseAlter, parseCreate, parseDrop } from "./parse-definitions.js";
 import type { Statement } from "./statement.js";

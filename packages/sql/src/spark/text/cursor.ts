@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { withoutSecrets } from "volley/internal";
-import { is, type Token } from "../../spark/text/tokens.js";
+import { is, type Token } from "./tokens.js";
 
 /** This many words are enough to name a clause in an error. */
 const NAMED_WORDS_MAX = 3;

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { TableField, TableType } from "volley/formats";
-import { tokenize } from "../../spark/text/tokens.js";
+import { tokenize } from "./tokens.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
 
 const DECIMAL_DIGITS_MAX = 38;
@@ -24,11 +24,17 @@ const PRIMITIVES = [
 
 /** Parses a schema such as `id int, tags array<string>`, or one struct. Throws INVALID_ARGUMENT. */
 export function parseSchema(text: string, method: string): readonly TableField[] {
+  const type = parseSchemaType(text, method, ["struct <"]);
+  return type.kind === "struct" ? type.fields : [];
+}
+
+/** Like `parseSchema`. The text is one type, instead of fields, if it begins with one of `openings`. */
+export function parseSchemaType(text: string, method: string, openings: readonly string[]): TableType {
   try {
     const cursor = new Cursor(text, tokenize([text]));
-    const type = cursor.sees("struct <") ? parseType(cursor) : parseNested("struct", cursor);
+    const type = cursor.sees(...openings) ? parseType(cursor) : parseNested("struct", cursor);
     cursor.end();
-    return type.kind === "struct" ? type.fields : [];
+    return type;
   } catch (error) {
     if (!VolleyError.is(error)) throw error;
     const reason = error.message
