@@ -1,9 +1,10 @@
-/** `npm run record dataframes`: records Spark's answers in `answers.json`, in one session. Needs Python 3 and Java 17. */
+/** `npm run record dataframes`: records Spark's answers in `answers.json` and `json-answers.json`. Needs Python 3 and Java 17. */
 
 import { join } from "node:path";
 import { askSpark } from "./ask-spark.ts";
 import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
 import { CALLS, DIFFERENCES, SESSION_CALLS } from "./guide-rows.ts";
+import { JSON_CASES, JSON_ZONE, jsonProgram } from "./json-cases.ts";
 import { TIME_ZONES } from "./tables.ts";
 
 const questions = {
@@ -18,3 +19,8 @@ const questions = {
   ],
 };
 askSpark(questions, join(import.meta.dirname, "answers.json"));
+
+const programs = JSON_CASES.flatMap(([schema, texts]) =>
+  ["PERMISSIVE", "FAILFAST"].map((mode) => jsonProgram(schema, texts, mode)),
+);
+askSpark({ zones: [JSON_ZONE], scalars: [], programs }, join(import.meta.dirname, "json-answers.json"));

@@ -7,9 +7,9 @@ import { isRecord, isZodSchema } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";
+import { parseSchema } from "../spark/text/parse-columns.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { zodColumns } from "../types/zod-columns.js";
-import { parseSchema } from "../spark/text/parse-columns.js";
 
 export function invalidArgument(method: string, expected: string, actual: unknown): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method} takes ${expected}, not ${showValue(actual)}`);

@@ -15,12 +15,12 @@ import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { Action } from "../sources/table.js";
+import { Cursor, unsupportedStatement } from "../spark/text/cursor.js";
 import { is, type Token, tokenize } from "../spark/text/tokens.js";
 import { deltaFieldsOf } from "../types/delta-types.js";
 import { databasesIn, hasTable, requireDatabase, tablesIn } from "./catalog.js";
 import { Identifier } from "./identifier.js";
 import type { SessionState } from "./session-state.js";
-import { Cursor, unsupportedStatement } from "../spark/text/cursor.js";
 import { joinName, type NamedTable, splitDatabase } from "./table-names.js";
 import { missingTable } from "./text-query.js";
 

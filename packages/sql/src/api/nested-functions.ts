@@ -152,12 +152,19 @@ export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<
 }
 
 /**
- * Parses JSON by a schema in Spark's DDL. A missing field is null. Text that is not JSON, and a value that does not fit its
- * type, are `SQL_EXECUTION`, whereas Spark gives nulls. The type argument is not checked.
+ * Parses JSON by a schema in Spark's DDL. A missing field is null, and so is the result for blank text. The type argument is not checked.
  *
- * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>")
+ * In the default mode, `FAILFAST`, text that is not JSON and a value that does not fit its type are `SQL_EXECUTION`. `PERMISSIVE`,
+ * which is Spark's default, gives Spark's nulls: for the field, list or map that holds such a value, and for all fields of malformed
+ * text. A field `_corrupt_record string` then receives the text of those rows.
+ *
+ * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>", { mode: "PERMISSIVE" })
  */
-export function fromJson<T = Row>(column: Column<string | Missing>, schema: string, options: { readonly mode?: "FAILFAST" | "PERMISSIVE" } = {}): Column<T | null> {
+export function fromJson<T = Row>(
+  column: Column<string | Missing>,
+  schema: string,
+  options: { readonly mode?: "FAILFAST" | "PERMISSIVE" } = {},
+): Column<T | null> {
   checkOptions(options, "fromJson", ["mode"]);
   return sparkFunction("from_json", [column, schema, constant(jsonMode(options.mode))]);
 }

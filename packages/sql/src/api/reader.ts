@@ -25,6 +25,7 @@ import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
+import { parseSchema } from "../spark/text/parse-columns.js";
 import { lineToRow } from "../task/text-file.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
@@ -33,7 +34,6 @@ import { DataFrame } from "./data-frame.js";
 import { withSchema } from "./projections.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
-import { parseSchema } from "../spark/text/parse-columns.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 

@@ -40,19 +40,27 @@ export function checkedSchema(schema: string): string[] {
 
 export function fromJson(value: string, schema: string, mode: JsonMode): string {
   const type = parseSchemaType(schema, "from_json", ["struct <", "array <", "map <"]);
-  const readRecord = (json: string, text: string) => {
-    if (type.kind === "array" && type.element.kind === "struct")
-      return once([`CASE WHEN ${opens(json, "{")} THEN '[' || ${json} || ']' ELSE ${json} END`], (list) => read(list, type, mode));
-    if (type.kind !== "struct" || mode === "FAILFAST") return read(json, type, mode);
-    const record = readStruct(`CASE WHEN ${opens(json, "{")} THEN ${json} ELSE '{}' END`, type.fields, mode);
-    if (!type.fields.some(({ name }) => name === CORRUPT_RECORD)) return record;
-    return `struct_update(${record}, ${CORRUPT_RECORD} := CASE WHEN ${read(json, type, "WHOLE")} IS NULL THEN ${text} END)`;
-  };
-  return once([`CAST(${value} AS VARCHAR)`], (text) => {
-    const problem = `is not valid JSON, which from_json needs. ${ADVICE}`;
-    const otherwise = mode === "FAILFAST" ? failure(text, problem, "VARCHAR") : once([repaired(text)], ifValid);
-    const record = once([`coalesce(${ifValid(text)}, ${otherwise})`], (json) => readRecord(json, text));
-    return String.raw`CASE WHEN regexp_matches(${text}, '\S') THEN ${record} END`;
+  const parsed = (text: string) =>
+    once([text], (given) => {
+      const json = `CAST(${given} AS VARCHAR)`;
+      const problem = `is not valid JSON, which from_json needs. ${ADVICE}`;
+      const otherwise = mode === "FAILFAST" ? failure(json, problem, "VARCHAR") : once([repaired(json)], ifValid);
+      // Only blank text gives a null struct. Other text that is not JSON is read like a value that does not fit.
+      return String.raw`CASE WHEN regexp_matches(${given}, '\S') THEN coalesce(${ifValid(json)}, ${otherwise}, '0') END`;
+    });
+  if (type.kind === "array" && type.element.kind === "struct") {
+    const asList = (json: string) => `CASE WHEN ${isObject(json)} THEN '[' || ${json} || ']' ELSE ${json} END`;
+    return read(once([parsed(value)], asList), type, mode);
+  }
+  if (type.kind !== "struct" || mode === "FAILFAST") return read(parsed(value), type, mode);
+  const record = (text: string) => readStruct(parsed(text), type.fields, mode, () => "'{}'");
+  if (!type.fields.some(({ name }) => name === CORRUPT_RECORD)) return record(value);
+  return once([value], (text) => {
+    const corrupt = `CASE WHEN ${read(parsed(text), type, "WHOLE")} IS NULL THEN ${text} END`;
+    return once(
+      [record(text), corrupt],
+      (row, kept) => `CASE WHEN ${row} IS NOT NULL THEN struct_update(${row}, ${CORRUPT_RECORD} := ${kept}) END`,
+    );
   });
 }
 
@@ -67,7 +75,10 @@ function repaired(text: string): string {
     return `CASE WHEN regexp_matches(${token}, '^["''].') THEN '"' || ${inner} || '"' ELSE ${token} END`;
   };
   return once([String.raw`regexp_extract_all(regexp_replace(${text}, '^\s+', ''), ${TOKEN})`], (tokens) => {
-    const steps = eachItem(tokens, (token) => `CASE WHEN ${token} IN ('{', '[') THEN 1 WHEN ${token} IN ('}', ']') THEN -1 ELSE 0 END`);
+    const steps = eachItem(
+      tokens,
+      (token) => `CASE WHEN ${token} IN ('{', '[') THEN 1 WHEN ${token} IN ('}', ']') THEN -1 ELSE 0 END`,
+    );
     // The state is the depth, until that reaches 0. Then it is the negated position.
     const end = `-list_reduce(CAST(${steps} AS BIGINT[]), lambda __depth, __step, __index:
       CASE WHEN __depth <= 0 THEN __depth WHEN __depth + __step = 0 THEN -__index ELSE __depth + __step END)`;
@@ -75,35 +86,44 @@ function repaired(text: string): string {
   });
 }
 
-function opens(json: string, bracket: "{" | "["): string {
-  return String.raw`regexp_matches(${json}, '^\s*[${bracket}]')`;
+function isObject(json: string): string {
+  return String.raw`regexp_matches(${json}, '^\s*[{]')`;
 }
 
 /** Converts the JSON text of one value, in which JSON's null is NULL. What does not fit the type is null, or fails. */
 function read(json: string, type: TableType, mode: Mode): string {
-  const value = convert(json, type, mode);
-  if (mode !== "FAILFAST") return value;
-  const { sql } = tableSqlType(type);
   const name = type.kind === "primitive" ? type.name : type.kind;
-  const error = failure(json, `does not fit the type ${name} in the schema of from_json. ${ADVICE}`, sql);
-  return `CASE WHEN ${json} IS NOT NULL THEN coalesce(${value}, ${error}) END`;
+  const problem = `does not fit the type ${name} in the schema of from_json. ${ADVICE}`;
+  if (type.kind === "struct")
+    return readStruct(json, type.fields, mode, (text) =>
+      mode === "FAILFAST" ? failure(text, problem, "VARCHAR") : "NULL",
+    );
+  if (mode !== "FAILFAST") return convert(json, type, mode);
+  return once(
+    [json],
+    (text) =>
+      `CASE WHEN ${text} IS NOT NULL THEN coalesce(${convert(text, type, mode)}, ${failure(text, problem, tableSqlType(type).sql)}) END`,
+  );
 }
 
-function convert(json: string, type: TableType, mode: Mode): string {
-  if (type.kind === "struct") return `CASE WHEN ${opens(json, "{")} THEN ${readStruct(json, type.fields, mode)} END`;
+function convert(json: string, type: Exclude<TableType, { kind: "struct" }>, mode: Mode): string {
   const members = (shape: unknown) => `${split(`'{"all":' || ${json} || '}'`, [["all", shape]])}."all"`;
   if (type.kind === "array") return readAll(members(["JSON"]), type.element, mode);
   if (type.kind === "map") {
     if (tableSqlType(type.key).id !== "VARCHAR") throw unreadable("a map whose keys are not strings");
     return once([members("MAP(VARCHAR, JSON)")], (map) =>
-      once([readAll(`map_values(${map})`, type.value, mode)], (values) => `CASE WHEN ${values} IS NOT NULL THEN ${sortedMap(`map_keys(${map})`, values)} END`),
+      once(
+        [readAll(`map_values(${map})`, type.value, mode)],
+        (values) => `CASE WHEN ${values} IS NOT NULL THEN ${sortedMap(`map_keys(${map})`, values)} END`,
+      ),
     );
   }
   const cast = (text: string) => `TRY_CAST(${text} AS ${tableSqlType(type).sql})`;
   const when = (pattern: string, value: string) => `WHEN regexp_full_match(${json}, '${pattern}') THEN ${value}`;
   const text = new Operand(`json_extract_string(${json}, '$')`, scalarType("VARCHAR"));
   const whenString = (value: Sql) => `WHEN starts_with(${json}, '"') THEN ${value}`;
-  if (type.kind === "decimal") return `CASE ${when('"?[-+.,0-9eE]+"?', cast(`replace(replace(${json}, '"', ''), ',', '')`))} END`;
+  if (type.kind === "decimal")
+    return `CASE ${when('"?[-+.,0-9eE]+"?', cast(`replace(replace(${json}, '"', ''), ',', '')`))} END`;
   switch (type.name) {
     case "byte":
     case "short":
@@ -145,41 +165,67 @@ function readEach(list: string, type: TableType, mode: Mode): string {
 function readAll(list: string, type: TableType, mode: Mode): string {
   if (mode === "FAILFAST") return readEach(list, type, mode);
   return once([list], (items) =>
-    once([readEach(items, type, mode)], (values) => `CASE WHEN list_count(${values}) = list_count(${items}) THEN ${values} END`),
+    once(
+      [readEach(items, type, mode)],
+      (values) => `CASE WHEN list_count(${values}) = list_count(${items}) THEN ${values} END`,
+    ),
   );
 }
 
-/** The fields of one type are converted as one list, so that the time to plan grows with the types and not with the fields. */
-function readStruct(object: string, fields: readonly TableField[], mode: Mode): string {
+/**
+ * The fields of one type are converted as one list, so that the time to plan grows with the types and not with the fields.
+ * Each step is the operand of the next, because that time doubles with each lambda around an expression.
+ */
+function readStruct(
+  json: string,
+  fields: readonly TableField[],
+  mode: Mode,
+  ifNoObject: (json: string) => string,
+): string {
   const names = fields.map(({ name }) => name);
   const typeNames = fields.map(({ type }) => tableSqlType(type).sql);
-  const groups = [...new Set(typeNames)].map((typeName) => fields.filter((_, index) => typeNames[index] === typeName));
-  const json = once([object], (text) => withLastKeysFirst(text, names, mode));
-  return once([split(json, names.map((name) => [name, "JSON"]))], (members) => {
-    const lists = groups.map((group) => {
-      const list = `[${group.map(({ name }) => `${members}.${quoteName(name)}`).join(", ")}]`;
-      return (mode === "WHOLE" ? readAll : readEach)(list, (group[0] as TableField).type, mode);
-    });
-    return once(lists, (...values) => {
-      if (mode === "WHOLE") return `CASE WHEN ${values.map((list) => `${list} IS NOT NULL`).join(" AND ")} THEN TRUE END`;
-      const items = fields.map((field) => {
-        const index = groups.findIndex((group) => group.includes(field));
-        return `${quoteName(field.name)} := ${values[index]}[${(groups[index]?.indexOf(field) ?? 0) + 1}]`;
+  const groups = new Map(fields.map(({ type }) => [tableSqlType(type).sql, type]));
+  const namesOf = (typeName: string | undefined) => names.filter((_, index) => typeNames[index] === typeName);
+  const object = once(
+    [json],
+    (text) => `CASE WHEN ${isObject(text)} THEN ${withLastKeysFirst(text, names, mode)}
+    WHEN ${text} IS NOT NULL THEN ${ifNoObject(text)} END`,
+  );
+  const converted = once(
+    [
+      split(
+        object,
+        names.map((name) => [name, "JSON"]),
+      ),
+    ],
+    (members) => {
+      const lists = [...groups].map(([typeName, type]) => {
+        const list = `[${namesOf(typeName).map((name) => `${members}.${quoteName(name)}`)}]`;
+        return mode === "WHOLE" ? `${readAll(list, type, mode)} IS NOT NULL` : readEach(list, type, mode);
       });
-      return `struct_pack(${items.join(", ")})`;
+      const result = mode === "WHOLE" ? `CASE WHEN ${lists.join(" AND ")} THEN TRUE END` : `row(${lists})`;
+      return `CASE WHEN ${members} IS NOT NULL THEN ${result} END`;
+    },
+  );
+  if (mode === "WHOLE") return converted;
+  return once([converted], (lists) => {
+    const items = fields.map(({ name, type }) => {
+      const { sql } = tableSqlType(type);
+      return `${quoteName(name)} := ${lists}[${[...groups.keys()].indexOf(sql) + 1}][${namesOf(sql).indexOf(name) + 1}]`;
     });
+    return `CASE WHEN ${lists} IS NOT NULL THEN struct_pack(${items.join(", ")}) END`;
   });
 }
 
 /** Of a repeated key, Spark reads the last value and DuckDB the first. */
 function withLastKeysFirst(json: string, names: readonly string[], mode: Mode): string {
   const keys = `list_filter(json_keys(${json}), lambda __key: __key IN (${names.map(quoteString).join(", ")}))`;
-  const members = `list_zip(json_keys(${json}), json_extract(${json}, '$.*'))`;
-  const reversed = eachItem(`list_reverse(${members})`, (pair) => `to_json(${pair}[1]) || ':' || ${pair}[2]`);
-  const otherwise = mode === "FAILFAST"
-    ? failure(json, `repeats a key of the schema of from_json. To read its last value, use the mode PERMISSIVE`, "VARCHAR")
-    : `'{' || array_to_string(${reversed}, ',') || '}'`;
-  return `CASE WHEN ${once([keys], (found) => `len(${found}) = list_unique(${found})`)} THEN ${json} ELSE ${otherwise} END`;
+  const found = `json_exists(${json}, [${names.map((name) => quoteString(`/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`))}])`;
+  const members = `list_reverse(list_zip(json_keys(${json}), json_extract(${json}, '$.*')))`;
+  const reversed = `'{' || array_to_string(${eachItem(members, (pair) => `to_json(${pair}[1]) || ':' || ${pair}[2]`)}, ',') || '}'`;
+  const problem = "repeats a key of the schema of from_json. To read its last value, use the mode PERMISSIVE";
+  return `CASE WHEN len(${keys}) = list_sum(CAST(${found} AS INTEGER[])) THEN ${json}
+    ELSE ${mode === "FAILFAST" ? failure(json, problem, "VARCHAR") : reversed} END`;
 }
 
 const PATH_STEP = /\.([^.[*]+)|\['([^'*]+)'\]|\[(\d+)\]/g;

@@ -1,8 +1,8 @@
 /** Parses INSERT, UPDATE, DELETE and MERGE, after those words. `commonTables` is the WITH clause before a statement. */
 
 import { VolleyError } from "volley";
-import { is } from "../../spark/text/tokens.js";
 import { type Cursor, unsupportedStatement } from "../../spark/text/cursor.js";
+import { is } from "../../spark/text/tokens.js";
 import type { Assignment, Statement, Target, WhenClause } from "./statement.js";
 
 export const QUERY_STARTS = ["select", "values", "with", "from", "table"];

@@ -1,8 +1,8 @@
 /** Parses one statement of Spark's SQL. Nothing runs before the whole text has been accepted. */
 
 import { VolleyError } from "volley";
-import { is, tokenize } from "../../spark/text/tokens.js";
 import { Cursor, unsupportedStatement } from "../../spark/text/cursor.js";
+import { is, tokenize } from "../../spark/text/tokens.js";
 import { parseDelete, parseInsert, parseMerge, parseUpdate, QUERY_STARTS } from "./parse-changes.js";
 import { parseAlter, parseCreate, parseDrop } from "./parse-definitions.js";
 import type { Statement } from "./statement.js";

@@ -130,10 +130,14 @@ export const NESTED_FUNCTIONS = {
   flatten: entry("lists", (value) =>
     once([value], (lists) => `CASE WHEN ${hasNoNull(lists)} THEN flatten(${lists}) END`),
   ),
-  from_json: entry("json schema", (text, schema, mode?: Operand) => fromJson(text.sql, constantText(schema), jsonMode(mode?.known.text)), {
-    operands: [2, 3],
-    constant: { index: 1, convert: checkedSchema, shapesSql: true },
-  }),
+  from_json: entry(
+    "json schema",
+    (text, schema, mode?: Operand) => fromJson(text.sql, constantText(schema), jsonMode(mode?.known.text)),
+    {
+      operands: [2, 3],
+      constant: { index: 1, convert: checkedSchema, shapesSql: true },
+    },
+  ),
   get_json_object: entry("json path", getJsonObject, { constant: { index: 1, convert: jsonPath } }),
   map: entry("key? value...", mapOf),
   map_concat: entry("map map...", (...values) =>

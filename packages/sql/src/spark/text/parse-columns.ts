@@ -2,8 +2,8 @@
 
 import { VolleyError } from "volley";
 import type { TableField, TableType } from "volley/formats";
-import { tokenize } from "./tokens.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
+import { tokenize } from "./tokens.js";
 
 const DECIMAL_DIGITS_MAX = 38;
 /** Each entry has Delta's name for a type, and then its synonyms. */
