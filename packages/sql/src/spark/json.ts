@@ -1,6 +1,6 @@
 /**
- * `from_json` and `get_json_object`. Operands and results are SQL text. Check changes to `from_json` for speed too: a stream
- * plans its SQL in every task.
+ * `from_json` and `get_json_object`. Operands and results are SQL text. DuckDB's time to plan an expression doubles with each
+ * lambda around it, so each step of `from_json` is the operand of the next. Measure changes with a deeply nested schema.
  */
 
 import { VolleyError } from "volley";
@@ -98,12 +98,13 @@ function read(json: string, type: TableType, mode: Mode): string {
     return readStruct(json, type.fields, mode, (text) =>
       mode === "FAILFAST" ? failure(text, problem, "VARCHAR") : "NULL",
     );
-  if (mode !== "FAILFAST") return convert(json, type, mode);
-  return once(
-    [json],
-    (text) =>
-      `CASE WHEN ${text} IS NOT NULL THEN coalesce(${convert(text, type, mode)}, ${failure(text, problem, tableSqlType(type).sql)}) END`,
-  );
+  return once([json], (given) => {
+    const text = `CAST(${given} AS VARCHAR)`;
+    const value = convert(text, type, mode);
+    if (mode !== "FAILFAST") return value;
+    const error = failure(text, problem, tableSqlType(type).sql);
+    return `CASE WHEN ${given} IS NOT NULL THEN coalesce(${value}, ${error}) END`;
+  });
 }
 
 function convert(json: string, type: Exclude<TableType, { kind: "struct" }>, mode: Mode): string {
@@ -111,12 +112,8 @@ function convert(json: string, type: Exclude<TableType, { kind: "struct" }>, mod
   if (type.kind === "array") return readAll(members(["JSON"]), type.element, mode);
   if (type.kind === "map") {
     if (tableSqlType(type.key).id !== "VARCHAR") throw unreadable("a map whose keys are not strings");
-    return once([members("MAP(VARCHAR, JSON)")], (map) =>
-      once(
-        [readAll(`map_values(${map})`, type.value, mode)],
-        (values) => `CASE WHEN ${values} IS NOT NULL THEN ${sortedMap(`map_keys(${map})`, values)} END`,
-      ),
-    );
+    const values = readAll(`map_values(${members("MAP(VARCHAR, JSON)")})`, type.value, mode);
+    return once([values], (list) => `CASE WHEN ${list} IS NOT NULL THEN ${sortedMap(`json_keys(${json})`, list)} END`);
   }
   const cast = (text: string) => `TRY_CAST(${text} AS ${tableSqlType(type).sql})`;
   const when = (pattern: string, value: string) => `WHEN regexp_full_match(${json}, '${pattern}') THEN ${value}`;
@@ -157,56 +154,37 @@ function split(json: string, shapes: readonly (readonly [name: string, shape: un
   return `json_transform(${json}, ${quoteString(JSON.stringify(structure))})`;
 }
 
-function readEach(list: string, type: TableType, mode: Mode): string {
-  return eachItem(`CAST(${list} AS VARCHAR[])`, (item) => read(item, type, mode));
-}
-
 /** As in Spark, one element that does not fit makes a whole list or map null. */
 function readAll(list: string, type: TableType, mode: Mode): string {
-  if (mode === "FAILFAST") return readEach(list, type, mode);
-  return once([list], (items) =>
-    once(
-      [readEach(items, type, mode)],
-      (values) => `CASE WHEN list_count(${values}) = list_count(${items}) THEN ${values} END`,
-    ),
-  );
+  const values = eachItem(list, (item) => read(item, type, mode));
+  if (mode === "FAILFAST") return values;
+  return once([values], (all) => `CASE WHEN list_count(${all}) = list_count(${list}) THEN ${all} END`);
 }
 
-/**
- * The fields of one type are converted as one list, so that the time to plan grows with the types and not with the fields.
- * Each step is the operand of the next, because that time doubles with each lambda around an expression.
- */
+/** Scalar fields of one type are converted as one list, so that the time to plan grows with the types and not the fields. */
 function readStruct(
   json: string,
   fields: readonly TableField[],
   mode: Mode,
-  ifNoObject: (json: string) => string,
+  otherwise: (json: string) => string,
 ): string {
   const names = fields.map(({ name }) => name);
-  const typeNames = fields.map(({ type }) => tableSqlType(type).sql);
   const groups = new Map(fields.map(({ type }) => [tableSqlType(type).sql, type]));
-  const namesOf = (typeName: string | undefined) => names.filter((_, index) => typeNames[index] === typeName);
-  const object = once(
-    [json],
-    (text) => `CASE WHEN ${isObject(text)} THEN ${withLastKeysFirst(text, names, mode)}
-    WHEN ${text} IS NOT NULL THEN ${ifNoObject(text)} END`,
-  );
-  const converted = once(
-    [
-      split(
-        object,
-        names.map((name) => [name, "JSON"]),
-      ),
-    ],
-    (members) => {
-      const lists = [...groups].map(([typeName, type]) => {
-        const list = `[${namesOf(typeName).map((name) => `${members}.${quoteName(name)}`)}]`;
-        return mode === "WHOLE" ? `${readAll(list, type, mode)} IS NOT NULL` : readEach(list, type, mode);
-      });
-      const result = mode === "WHOLE" ? `CASE WHEN ${lists.join(" AND ")} THEN TRUE END` : `row(${lists})`;
-      return `CASE WHEN ${members} IS NOT NULL THEN ${result} END`;
-    },
-  );
+  const namesOf = (sql: string) => fields.filter(({ type }) => tableSqlType(type).sql === sql).map(({ name }) => name);
+  const checked = (text: string) => `CASE WHEN ${isObject(text)} THEN ${withLastKeysFirst(text, names, mode)}
+    WHEN ${text} IS NOT NULL THEN ${otherwise(text)} END`;
+  const shapes = names.map((name) => [name, "JSON"] as const);
+  const converted = once([split(once([`CAST(${json} AS VARCHAR)`], checked), shapes)], (members) => {
+    const lists = [...groups].map(([sql, type]) => {
+      const items = namesOf(sql).map((name) => `${members}.${quoteName(name)}`);
+      const readItem = (item: string) => read(item, type, mode);
+      const isShared = items.length > 1 && (type.kind === "primitive" || type.kind === "decimal");
+      const values = isShared ? eachItem(`[${items}]`, readItem) : `[${items.map(readItem)}]`;
+      return mode === "WHOLE" ? `list_count(${values}) = list_count([${items}])` : values;
+    });
+    if (mode === "WHOLE") return `CASE WHEN ${members} IS NOT NULL AND ${lists.join(" AND ")} THEN TRUE END`;
+    return `CASE WHEN ${members} IS NOT NULL THEN row(${lists}) END`;
+  });
   if (mode === "WHOLE") return converted;
   return once([converted], (lists) => {
     const items = fields.map(({ name, type }) => {
