@@ -37,19 +37,19 @@ const DIFFERENCES: readonly (readonly [string, RegExp, string | null])[] = [
 /** Spark's FAILFAST reads single quotes, repeated fields and text after the value. Volley's refuses them. */
 const ONLY_PERMISSIVE = /^[^"]*'|: '|\\'|"a": 1, "a"|[\]}]( x|\n?\{"a": 2\}|,)$|1\}\}$/;
 
-it.each(JSON_CASES)("reads %s", async (schema, texts) => {
+it.each(JSON_CASES)("reads %s", async (schema, inputs) => {
   const [permissive = [], failFast = []] = ["PERMISSIVE", "FAILFAST"].map(
-    (mode) => ANSWERS[jsonProgram(schema, texts, mode)],
+    (mode) => ANSWERS[jsonProgram(schema, inputs, mode)],
   );
-  expect(permissive, "run npm run record dataframes").toHaveLength(texts.length);
+  expect(permissive, "run npm run record dataframes").toHaveLength(inputs.length);
   // DuckDB's `try` finds the rows that fail in one query.
   const fails = `try(${fromJson("text", schema, "FAILFAST")} IS NULL) IS NULL`;
-  session.createDataFrame(texts.map((text) => ({ text }))).createOrReplaceTempView("texts");
+  session.createDataFrame(inputs.map((text) => ({ text }))).createOrReplaceTempView("inputs");
   const rows = await session
-    .sql<{ text: string; fails: boolean }>(`select text, ${fails} AS fails from texts`)
+    .sql<{ text: string; fails: boolean }>(`select text, ${fails} AS fails from inputs`)
     .withColumn("value", (c) => F.toJson(F.fromJson(c.text, schema, { mode: "PERMISSIVE" })))
     .collect();
-  expect(rows.map(({ text }) => text)).toEqual(texts);
+  expect(rows.map(({ text }) => text)).toEqual(inputs);
   for (const [index, { text, fails, value }] of rows.entries()) {
     const difference = DIFFERENCES.find(([part, pattern]) => schema.includes(part) && pattern.test(text));
     expect.soft(value, text).toBe(difference === undefined ? permissive[index] : difference[2]);

@@ -1,4 +1,4 @@
-/** Texts for `from_json`, by schema. record.ts asks Spark for their values in both modes. */
+/** Inputs for `from_json`, by schema. record.ts asks Spark for their values in both modes. */
 
 const values = (list: string) => list.split(/\s*\|\s*/);
 /** Puts each value between two fields that fit, which shows whether it spoils its neighbours. */
@@ -9,7 +9,7 @@ const field = (type: string, list: string): [string, string[]] => [
   ),
 ];
 
-const WHOLE_TEXTS = [
+const WHOLE_INPUTS = [
   ...["", " ", "\n\t", '\uFEFF{"a": 1}', '{"a": 1, "b": "x\ny"}', '{"a": 1}\n{"a": 2}'],
   ...values(String.raw`null | 1 | "x" | true | not json | { | } | [ | [] | {} | [1, 2] | [null] | [1, "x"] | [1, 2 | [[1]] | [1] x
     | [{"a": 1}] | [{"a": 1}, {"a": "x", "b": "y"}, {"a": 3}] | [{"a": 1}, 2] | [{"a": 1}, null] | [{"a": 1}, {"a" | null x | nul
@@ -29,9 +29,9 @@ const TIMES = `"2024-02-29" | "2023-02-29" | "2024-2-9" | "2024-02" | "2024" | "
   | "2024-02-29 12:34:56 Europe/Paris" | "2024-02-29 01:34:56 PM" | "2024-02-29 x" | "2024-11-03T01:30:00" | "2024-03-10T02:30:00" | "epoch" | "infinity"
   | 1700000000 | -1 | 17000000001 | 1700000000123456 | 1700000000.5 | "1700000000" | "19000"`;
 
-export const JSON_CASES: readonly (readonly [schema: string, texts: readonly string[]])[] = [
+export const JSON_CASES: readonly (readonly [schema: string, inputs: readonly string[]])[] = [
   ...["a int, b string", "array<int>", "array<struct<a: int, b: string>>", "map<string, int>"].map(
-    (schema) => [schema, WHOLE_TEXTS] as const,
+    (schema) => [schema, WHOLE_INPUTS] as const,
   ),
   [
     'struct<`a.b`: int, `*`: string, `2`: int, `q"`: int>',
@@ -89,7 +89,7 @@ export const JSON_CASES: readonly (readonly [schema: string, texts: readonly str
 export const JSON_ZONE = "America/New_York";
 
 /** Returns Python that gives the result for each text as JSON, or "error". */
-export function jsonProgram(schema: string, texts: readonly string[], mode: string): string {
+export function jsonProgram(schema: string, inputs: readonly string[], mode: string): string {
   const query = `select to_json(from_json(:text, '${schema}', map('mode', '${mode}')))`;
-  return `[attempt(lambda: spark.sql(${JSON.stringify(query)}, {"text": text}).first()[0]) for text in ${JSON.stringify(texts)}]`;
+  return `[attempt(lambda: spark.sql(${JSON.stringify(query)}, {"text": text}).first()[0]) for text in ${JSON.stringify(inputs)}]`;
 }

@@ -20,7 +20,7 @@ const questions = {
 };
 askSpark(questions, join(import.meta.dirname, "answers.json"));
 
-const programs = JSON_CASES.flatMap(([schema, texts]) =>
-  ["PERMISSIVE", "FAILFAST"].map((mode) => jsonProgram(schema, texts, mode)),
+const programs = JSON_CASES.flatMap(([schema, inputs]) =>
+  ["PERMISSIVE", "FAILFAST"].map((mode) => jsonProgram(schema, inputs, mode)),
 );
 askSpark({ zones: [JSON_ZONE], scalars: [], programs }, join(import.meta.dirname, "json-answers.json"));
