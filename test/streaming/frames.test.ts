@@ -192,7 +192,7 @@ describe("state", () => {
     open: F.min(F.struct({ at: c.at, price: c.price })).getField("price"),
     deviations: F.array(F.round(F.stddev(c.id), 9), F.round(F.varPop(c.id), 9)),
     large: F.countIf(c.price.gt(2)),
-    text: F.sparkExpr("avg(price) filter (where id > 1) + count(*)"),
+    text: F.sparkExpr`avg(price) filter (where id > 1) + count(*)`,
   });
 
   it.each<[string, Step]>([
@@ -216,17 +216,17 @@ describe("state", () => {
   });
 
   it("passes every type through deduplication, as a key and as a value", async () => {
-    const every = F.expr(`{
+    const every = F.expr`{
       big: 9007199254740993 + id % 3, huge: (1::hugeint << 100) + id % 3, wide: 12345678901234567890.123456789 + id % 3,
-      negative: -0.05 * (id % 3), nan: 'nan'::double, bytes: '\\xFF\\x00'::blob, day: date '1969-12-31', empty: []::int[],
+      negative: -0.05 * (id % 3), nan: 'nan'::double, bytes: '\xFF\x00'::blob, day: date '1969-12-31', empty: []::int[],
       micros: timestamptz '2024-01-01 00:00:00.000001Z', nanos: timestamp_ns '2024-01-01 00:00:00.123456789',
-      span: interval '1 month 2 days 3 seconds', map: map {1: [null, 'x']}, mark: chr(65279) || 'x', "7": null::int }`);
+      span: interval '1 month 2 days 3 seconds', map: map {1: [null, 'x']}, mark: chr(65279) || 'x', "7": null::int }`;
     const f: Step = (df) =>
       df
-        .select((c) => ({ id: c.id, key: every, copy: every, zero: F.expr("-0.0::double * (id % 2 - 0.5)") }))
+        .select((c) => ({ id: c.id, key: every, copy: every, zero: F.expr`-0.0::double * (id % 2 - 0.5)` }))
         .dropDuplicates("key")
         .dropDuplicates("zero")
-        .select((c) => ({ id: c.id, texts: F.expr("[key::varchar, copy::varchar]") }));
+        .select((c) => ({ id: c.id, texts: F.expr`[key::varchar, copy::varchar]` }));
     const { rows } = await run(
       (df) => df.transform(f),
       {},
@@ -325,7 +325,9 @@ describe("sinks", () => {
       { text: "1|0.500000000|1704067200000000|1|1704067200000000" },
       { text: "9007199254740993|12345678901234567890.123456789|1704067200000001|9007199254740993|1704067200000001" },
     ];
-    expect(await expectedRows(duckDb, `${select} from '${parquet}/batch-*/*.parquet' order by 1`)).toEqual(expected);
+    expect(await expectedRows(duckDb, `${select} from '${parquet}/batch-*/*.parquet' order by 1`)).toEqual(
+      expected.map(({ text }) => [text]),
+    );
     const ofJson = session.read.json(json, {
       schema: "id bigint, amount decimal(38, 9), at timestamp, nested struct<id: bigint, at: timestamp>",
     });
@@ -382,7 +384,7 @@ describe("refusals", () => {
     [/pivot/, (df) => df.groupBy("id").pivot("symbol").count()],
     [/window function row_number/, (df) => df.withColumn("n", (c) => F.rowNumber().over(byTime(c)))],
     [/window function sum/, (df) => df.selectExpr("sum(price) over (order by id) as total")],
-    [/window function lag/, (df) => df.withColumn("n", () => F.expr("lag(id) over ()"))],
+    [/window function lag/, (df) => df.withColumn("n", () => F.expr`lag(id) over ()`)],
     [/monotonically_increasing_id/, (df) => df.withColumn("n", () => F.monotonicallyIncreasingId())],
     [/aggregate max here/, (df) => df.selectExpr("max(id)")],
     [/aggregate count here/, (df) => df.select(() => ({ n: F.count() }))],
@@ -391,10 +393,10 @@ describe("refusals", () => {
     [/seed/, (df) => df.withColumn("n", () => F.rand(1))],
     [/countDistinct.*groupByKey/, (df) => df.agg((c) => ({ n: F.countDistinct(c.id) }))],
     [/aggregate last/, (df) => df.groupBy("symbol").agg((c) => ({ n: F.last(c.id).plus(1) }))],
-    [/collect_list/, (df) => df.agg(() => ({ n: F.sparkExpr("collect_list(id)") }))],
-    [/sum\(DISTINCT/, (df) => df.agg(() => ({ n: F.sparkExpr("sum(distinct id)") }))],
-    [/aggregate median/, (df) => df.agg(() => ({ n: F.expr("median(id)") }))],
-    [/max of the type INTERVAL/, (df) => df.agg(() => ({ n: F.expr("max(to_days(id))") }))],
+    [/collect_list/, (df) => df.agg(() => ({ n: F.sparkExpr`collect_list(id)` }))],
+    [/sum\(DISTINCT/, (df) => df.agg(() => ({ n: F.sparkExpr`sum(distinct id)` }))],
+    [/aggregate median/, (df) => df.agg(() => ({ n: F.expr`median(id)` }))],
+    [/max of the type INTERVAL/, (df) => df.agg(() => ({ n: F.expr`max(to_days(id))` }))],
     [
       /agg after an aggregation/,
       (df) =>

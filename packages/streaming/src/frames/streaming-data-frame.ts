@@ -186,16 +186,17 @@ function defineFrameClass() {
       return site.attribute(() => origin.derive(output).writeStream({ ...options, sink: sink as Sink<unknown> }));
     }
   }
+  withArgumentCheck(StreamingFrame);
   // A function that was written for DataFrames, or JavaScript, can call their other methods.
   for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(DataFrame.prototype))) {
     if (name in StreamingFrame.prototype) continue;
     const refuse = () => {
       throw IncrementalDataFrame.refusal(name, METHOD_TO_ADVICE[name]);
     };
-    Object.defineProperty(StreamingFrame.prototype, name, { configurable: true, ...(value === undefined ? { get: refuse } : { value: refuse }) });
+    Object.defineProperty(StreamingFrame.prototype, name, value === undefined ? { get: refuse } : { value: refuse });
   }
   Object.defineProperty(StreamingFrame, "name", { value: "StreamingDataFrame" });
-  return withArgumentCheck(StreamingFrame);
+  return StreamingFrame;
 }
 
 function noLateRowSink(): VolleyError {
