@@ -68,6 +68,7 @@ const SECTIONS = {
     "sql",
     "spark-functions",
     "streaming",
+    "streaming-dataframes",
     "streaming-kafka",
     "streaming-operations",
     "ml",

@@ -66,7 +66,7 @@ async function run<U>(
 type Step = (frame: F.DataFrame<Trade>) => F.DataFrame<F.Row>;
 
 const overAllRows = (f: Step) => f(session.createDataFrame(BATCHES.flat(), TRADE)).collect();
-const isKnown = F.udf((symbol: string) => symbol.toUpperCase() !== "B", {
+const isKnown = F.udf((symbol: string | null) => (symbol as string).toUpperCase() !== "B", {
   args: ["varchar"],
   returns: "boolean",
   passNulls: true,
@@ -295,7 +295,7 @@ describe("sinks", () => {
     readStream(vc, fileSource(files))
       .map((line) => ({ line }))
       .toDF(session, { line: "varchar" })
-      .selectExpr(
+      .selectExpr<{ id: number; amount: number; at: Date }>(
         "cast(split(line, '[|]')[0] as bigint) as id",
         "cast(split(line, '[|]')[1] as decimal(38, 9)) as amount",
         "cast(split(line, '[|]')[2] as timestamp) as at",
