@@ -33,6 +33,7 @@ const SECTIONS = {
     "upload-in-a-server",
     "near-duplicates",
     "port-a-pyspark-job",
+    "flight-stream",
     "kafka-to-postgres",
     "debezium-to-postgres",
   ].map((name) => `recipes/${name}`),

@@ -1,18 +1,11 @@
-/**
- * Runs a stateful query until its input is exhausted, in a process that the test kills. It prints "job" with its
- * executors' process ids whenever a job starts, and "commit" after each batch.
- */
+/** Runs a stateful query until its input is exhausted, in a process that the test kills. */
 
-import { VolleyContext } from "volley";
 import { fileSink, fileSource, kafkaSink, kafkaSource, readStream } from "volley/streaming";
 import type { VictimSettings } from "./kill-loop.ts";
+import { reportingContext } from "./reporting-context.ts";
 
 const { input, output, checkpointLocation, kafka, rowsPerBatch } = JSON.parse(process.argv[2] ?? "") as VictimSettings;
-const vc = await VolleyContext.create({ master: "local-cluster[2,1,256]", progress: false, logLevel: "error" });
-vc.addListener({
-  onJobStart: () => console.log("job", ...vc.driver.executors().map(({ pid }) => pid)),
-  onEvent: ({ kind }) => kind === "libraryProgress" && console.log("commit"),
-});
+const vc = await reportingContext("local-cluster[2,1,256]");
 
 const lines =
   kafka === undefined

@@ -1,4 +1,4 @@
-"""Runs the scripts of scripts.ts, which it reads from standard input, on Spark's Structured Streaming."""
+"""Runs the scripts of scripts.ts and frame-scripts.ts, which it reads from standard input, on Spark's Structured Streaming."""
 
 import json
 import os
@@ -103,6 +103,72 @@ QUERIES = {
 }
 
 
+def text(*names):
+    return [F.col(name).cast("string") for name in names]
+
+
+def parse(lines, schema):
+    return lines.select(F.from_json("value", schema).alias("parsed")).select("parsed.*")
+
+
+def clean_flights(lines):
+    airports = lines.sparkSession.read.csv(sys.argv[2], header=True).selectExpr("iata AS origin", "city")
+    flights = parse(lines, "id int, at timestamp, origin string, delay int").where("id IS NOT NULL AND at IS NOT NULL")
+    return timed(flights, "1 hour").dropDuplicatesWithinWatermark(["id"]).join(airports, "origin")
+
+
+def delays(flights):
+    groups = flights.groupBy(F.window("at", "1 hour"), "origin", "city")
+    totals = groups.agg(F.count("*").alias("n"), F.round(F.avg("delay"), 2).alias("mean"), F.max("delay").alias("worst"))
+    return totals.select("origin", *text("window.start"), "n", "mean", "worst")
+
+
+def sliding_window(payments):
+    totals = timed(payments).groupBy(F.window("at", "6 seconds", "4 seconds")).agg(F.sum("id").alias("total"))
+    return totals.select(*text("window.start", "window.end"), "total")
+
+
+def exact_totals(payments):
+    exact = [F.sum("amount"), F.avg("amount"), F.sum("big"), F.min("at"), F.max("at")]
+    as_text = [total.cast("string") for total in exact]
+    return payments.groupBy("key").agg(F.count("amount"), *as_text, F.avg("big"), F.stddev("id"))
+
+
+def overall(payments):
+    return payments.where("id >= 12").agg(F.count("*"), F.sum("id"), F.avg("id"), F.min("key"))
+
+
+def count_per_window(payments):
+    return payments.groupBy(F.window("at", "5 seconds")).count().select(*text("window.start"), "count")
+
+
+FRAME_QUERIES = {
+    "flights": lambda f: f.select("id", "delay", "city"),
+    "delaysAppend": delays,
+    "delaysUpdate": delays,
+    "delaysComplete": delays,
+    "slidingWindow": sliding_window,
+    "exactTotalsByKey": exact_totals,
+    "overallComplete": overall,
+    "overallUpdate": overall,
+    "windowWithNullTimes": lambda p: count_per_window(timed(p)),
+    "duplicatesById": lambda p: timed(p).dropDuplicates(["id"]).select("id", *text("at")),
+    "duplicatesByKeyAndTime": lambda p: timed(p).dropDuplicates(["key", "at"]).select("id", *text("at")),
+    "duplicatesWithinWatermark": lambda p: timed(p).dropDuplicatesWithinWatermark(["id"]).select("id", *text("at")),
+    "groupByEventTime": lambda p: timed(p).groupBy("at").count().select(*text("at"), "count"),
+    "filterAfterWatermark": lambda p: count_per_window(timed(p).where("key = 'a'")),
+    "timeFilterAfterWatermark": lambda p: count_per_window(timed(p).where("second(at) < 45")),
+}
+
+INPUTS = {
+    "events": lambda lines: parse(lines, "id long, key string, side string, time long").withColumn(
+        "at", F.timestamp_millis("time")
+    ),
+    "payments": lambda lines: parse(lines, "id int, key string, amount decimal(18, 2), big long, at timestamp"),
+    "flights": clean_flights,
+}
+
+
 def watermark_of(progress):
     """Spark reports the epoch, or nothing, if there is no watermark yet."""
     text = progress.get("eventTime", {}).get("watermark", "1970-01-01T00:00:00Z")
@@ -111,8 +177,8 @@ def watermark_of(progress):
 
 def run(spark, script, directory):
     os.mkdir(f"{directory}/input")
-    events = spark.readStream.schema("id long, key string, side string, time long").json(f"{directory}/input")
-    stream = QUERIES[script["name"]](events.withColumn("at", F.timestamp_millis("time")))
+    source = INPUTS[script["input"]](spark.readStream.text(f"{directory}/input"))
+    stream = (QUERIES | FRAME_QUERIES)[script["name"]](source)
     rows, reports = {}, {}
 
     def start():
@@ -131,7 +197,7 @@ def run(spark, script, directory):
             stop(query)
             query = start()
         with open(f"{directory}/draft", "w") as draft:
-            draft.writelines(json.dumps(event) + "\n" for event in step)
+            draft.writelines(line + "\n" for line in step)
         os.rename(f"{directory}/draft", f"{directory}/input/{index}.json")
         # The first call can be answered by a listing that began before the file appeared.
         query.processAllAvailable()
@@ -153,6 +219,7 @@ def main():
     builder = SparkSession.builder.master("local[1]").config("spark.ui.enabled", "false")
     builder = builder.config("spark.driver.extraJavaOptions", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
     builder = builder.config("spark.sql.streaming.pollingDelay", "100ms").config("spark.driver.host", "127.0.0.1")
+    builder = builder.config("spark.sql.session.timeZone", "UTC")
     spark = builder.config("spark.sql.shuffle.partitions", "1").getOrCreate()
     spark.sparkContext.setLogLevel("ERROR")
     with open(sys.argv[1]) as recorded:

@@ -119,12 +119,3 @@ export function stepsOf(name: string): { steps: Event[][]; restartBefore: number
   const { steps = randomEvents(seed, 6, 14), hasTwoWatermarks } = SCRIPTS[name]!;
   return { steps, restartBefore: hasTwoWatermarks ? null : 3 };
 }
-
-/** One batch, as `record.py` reports it. */
-export interface RecordedBatch {
-  readonly batchId: number;
-  readonly rows: unknown[][];
-  readonly watermark: number | null;
-  readonly numStateRows: number;
-  readonly numRowsDroppedByWatermark: number;
-}
