@@ -1,11 +1,13 @@
 /** Spark's functions of lists, maps and structs. */
 
+import { checkOptions } from "volley/extend";
 import { isRecord, UNKNOWN_TYPE } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
 import { call, template } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { structOf } from "../spark/functions/nested.js";
+import { jsonMode } from "../spark/json.js";
 import { declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import type { Selected, Selection } from "./base-data-frame.js";
@@ -13,6 +15,7 @@ import {
   Column,
   type Comparable,
   compose,
+  constant,
   type Declared,
   type ItemOf,
   type KeyOf,
@@ -149,13 +152,21 @@ export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<
 }
 
 /**
- * Parses JSON by a schema in Spark's DDL. A missing field is null. Text that is not JSON, and a value that does not fit its
- * type, are `SQL_EXECUTION`, whereas Spark gives nulls. The type argument is not checked.
+ * Parses JSON by a schema in Spark's DDL. A missing field is null, and so is the result for blank text. The type argument is not checked.
  *
- * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>")
+ * In the default mode, `FAILFAST`, text that is not JSON and a value that does not fit its type are `SQL_EXECUTION`. `PERMISSIVE`,
+ * which is Spark's default, gives Spark's nulls: for the field, list or map that holds such a value, and for all fields of malformed
+ * text. A field `_corrupt_record string` then receives the text of those rows.
+ *
+ * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>", { mode: "PERMISSIVE" })
  */
-export function fromJson<T = Row>(column: Column<string | Missing>, schema: string): Column<T | null> {
-  return sparkFunction("from_json", [column, schema]);
+export function fromJson<T = Row>(
+  column: Column<string | Missing>,
+  schema: string,
+  options: { readonly mode?: "FAILFAST" | "PERMISSIVE" } = {},
+): Column<T | null> {
+  checkOptions(options, "fromJson", ["mode"]);
+  return sparkFunction("from_json", [column, schema, constant(jsonMode(options.mode))]);
 }
 
 /**
