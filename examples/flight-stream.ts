@@ -40,7 +40,9 @@ export function parseFlights(messages: F.DataFrame<{ value: string | null }>) {
     .where((c) => c.id.isNotNull().and(c.at.isNotNull()));
 }
 
-export function hourlyDelays(flights: F.DataFrame<Flight & { city: string | null }>) {
+export function hourlyDelays(
+  flights: F.DataFrame<{ at: Date | null; origin: string | null; city: string | null; delay: number | null }>,
+) {
   return flights
     .withColumn("window", (c) => F.window(c.at, "1 hour"))
     .groupBy("window", "origin", "city")
