@@ -21,7 +21,7 @@ const LAYERS: Readonly<Record<string, string>> = {
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
   sql: "base types logical planner task analysis spark sources expression frame execution incremental api",
-  streaming: "core checkpoint state operators sources sinks records kafka query",
+  streaming: "core checkpoint state operators sources sinks records kafka query frames",
 };
 
 /** The same rule for the subdirectories of these directories. Files directly in one may import from all of them. */

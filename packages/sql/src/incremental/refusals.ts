@@ -23,6 +23,13 @@ const ALLOWED_TRAITS: Partial<Record<Frame["kind"], readonly Trait[]>> = {
   aggregate: [...OF_ONE_ROW, "aggregate", "sum", "unstable"],
 };
 
+/** These would see each total many times, or hold back the watermark that closes it. */
+const NOT_AFTER_AGGREGATION: Partial<Record<Frame["kind"], string>> = {
+  aggregate: "groupBy or agg",
+  distinct: "dropDuplicates",
+  watermark: "withWatermark",
+};
+
 /** The entries of the table of functions whose SQL has only aggregates that partial-aggregates.ts can split. */
 const ALLOWED_AGGREGATES = /^(count|count_if|sum|avg|mean|min|max|stddev(_pop|_samp)?|var(iance|_pop|_samp))$/;
 
@@ -76,9 +83,7 @@ export function requireIncremental(root: Frame): void {
     if (frame.kind === "join" && (frame.how === "right" || frame.how === "full"))
       throw notOnStreams(`a ${frame.how} join`, `A later row of the stream could still match. ${IN_FOREACH_BATCH}`);
     if (frame.kind === "aggregate") frame.values.forEach(requireAllowedAggregates);
-    const method = { aggregate: "groupBy or agg", distinct: "dropDuplicates", watermark: "withWatermark" }[
-      frame.kind as string
-    ];
+    const method = NOT_AFTER_AGGREGATION[frame.kind];
     if (isAggregated && method !== undefined)
       throw notOnStreams(`${method} after an aggregation`, `Use foreachBatch, or ${AFTER_TO_STREAM} its operators`);
     isAggregated ||= frame.kind === "aggregate";

@@ -1,6 +1,5 @@
 /** Connects the steps of a DataFrame by the operators of typed streams, which keep the state between batches. */
 
-import type { RDD } from "volley";
 import type { CallSite } from "volley/extend";
 import type { IncrementalStep } from "volley/sql";
 import { invalidArgument } from "../core/arguments.js";
@@ -9,7 +8,13 @@ import { deduplicateWithinWatermark } from "../operators/deduplicate.js";
 import type { Timed } from "../operators/event-time.js";
 import type { OutputMode } from "../operators/stateful-operator.js";
 import { type KeyTotal, keyTotals, windowTotals } from "../operators/totals.js";
-import { type Parents, type StatelessNode, type StreamNode, withoutEventTime } from "../query/stream-plan.js";
+import {
+  type Parents,
+  type StatelessNode,
+  type StreamNode,
+  type WatermarkNode,
+  withoutEventTime,
+} from "../query/stream-plan.js";
 import type { WatermarkSettings } from "../query/watermark-options.js";
 import { type Merge, mergePartials } from "./merge-partials.js";
 
@@ -50,25 +55,10 @@ function nodeOfStep(parent: StreamNode, step: IncrementalStep, { watermark }: Fr
       ([rows], batch) => step.apply(rows, batch),
       isLast ? undefined : (watermark?.delayMs ?? 0),
     );
-  // Without state after it, a watermark only shows in the progress. The last step's own RDD is kept for its column types.
-  const timedToRows = new WeakMap<RDD<unknown>, RDD<unknown>>();
-  const node: StreamNode = {
-    ...watermark,
-    kind: "watermark",
-    parents: [parent],
-    async assign(input, observer, batch) {
-      const rows = await step.apply(input, { ...batch, observer });
-      if (!isLast) return rows;
-      const timed = rows.map(withoutTime as never);
-      timedToRows.set(timed, rows);
-      return timed;
-    },
-  };
-  return isLast ? stateless(node, ([timed]) => timedToRows.get(timed) as RDD<unknown>) : node;
-}
-
-function withoutTime(row: unknown): Timed {
-  return [NEVER, row];
+  const assign: WatermarkNode["assign"] = (rows, observer, batch) => step.apply(rows, { ...batch, observer });
+  const node = { ...watermark, kind: "watermark", parents: [parent], assign } as const;
+  // The last step reports its event times for the progress, but yields plain rows, so there is no time to remove.
+  return isLast ? stateless(node, ([rows]) => rows) : node;
 }
 
 function deduplication(parent: StreamNode, { keys, expiry, signature }: Deduplication, query: FrameQuery): StreamNode {

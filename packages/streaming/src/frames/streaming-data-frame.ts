@@ -16,7 +16,6 @@ import {
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
 import type { Duration } from "../core/duration.js";
 import type { DataStream } from "../data-stream.js";
-import { typeOfStream } from "../operators/row-types.js";
 import type { StreamNode } from "../query/stream-plan.js";
 import type { StreamingQuery } from "../query/streaming-query.js";
 import { parseWatermarkOptions, type WatermarkOptions, type WatermarkSettings } from "../query/watermark-options.js";
@@ -24,6 +23,7 @@ import type { WriteStreamOptions } from "../query/write-options.js";
 import { deltaSink } from "../sinks/delta-sink.js";
 import { foreachBatch, type Sink } from "../sinks/sink.js";
 import { stateless, stepNodes } from "./step-nodes.js";
+import { typeOfStream } from "./type-of-stream.js";
 
 /**
  * Where a streaming DataFrame is written: to a sink, to a named Delta table as by `deltaSink`, or to a function that gets

@@ -1,40 +1,15 @@
 /** Lets a sink keep the column types of a source, through the steps that pass on its rows unchanged. */
 
-import type { RDD, VolleyContext } from "volley";
-import type { CallSite, Planner } from "volley/extend";
-import {
-  commonType,
-  declareRowType,
-  type Field,
-  plannerOfAction,
-  rowTypeOf,
-  UNKNOWN_TYPE,
-  type ValueType,
-} from "volley/schema";
-import { returnsInputRows, type StreamNode } from "../query/stream-plan.js";
+import type { RDD } from "volley";
+import type { Planner } from "volley/extend";
+import { commonType, declareRowType, type Field, rowTypeOf, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import type { LateRow } from "./event-time.js";
 
 /** Returns a type for the rows of all `origins`. */
-async function typeOfOrigins(origins: readonly RDD<unknown>[], planner: Planner): Promise<ValueType> {
+export async function typeOfOrigins(origins: readonly RDD<unknown>[], planner: Planner): Promise<ValueType> {
   const types: ValueType[] = [];
   for (const origin of new Set(origins)) types.push(await rowTypeOf(origin, planner));
   return types.length === 0 ? UNKNOWN_TYPE : types.reduce(commonType);
-}
-
-/** Returns the type that the sources of a stream declare for its rows, before any batch has been read. */
-export async function typeOfStream(context: VolleyContext, node: StreamNode, site: CallSite): Promise<ValueType> {
-  const origins: RDD<unknown>[] = [];
-  const nodes = new Set([node]);
-  for (const each of nodes) {
-    if (returnsInputRows(each)) {
-      for (const parent of each.parents) nodes.add(parent);
-      continue;
-    }
-    const rows = each.kind === "source" ? await each.source.typedRows(context) : undefined;
-    if (rows === undefined) return UNKNOWN_TYPE;
-    origins.push(rows);
-  }
-  return typeOfOrigins(origins, plannerOfAction({ site, signal: undefined }));
 }
 
 /** Declares that each of `rows` is a row of one of `origins`. */
