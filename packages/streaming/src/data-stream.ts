@@ -4,7 +4,6 @@ import { checkAsyncOptions, mapValuesAsync, parseDuration, requireAnyFunction, s
 import type { Row, RowOf, Schema, SqlSession, StoredAs } from "volley/sql";
 import { invalidArgument, requireOneOf, requireText } from "./core/arguments.js";
 import type { Duration } from "./core/duration.js";
-import { type StreamingDataFrame, streamingFrame } from "./frames/streaming-data-frame.js";
 import { KeyedStream, parseTimeToLive, type StateOptions } from "./keyed-stream.js";
 import { afterDelay, deduplicate, deduplicateWithinWatermark } from "./operators/deduplicate.js";
 import { assignEventTime, type RowFunction, type Timed } from "./operators/event-time.js";
@@ -19,6 +18,7 @@ import { parseWriteOptions, type WriteStreamOptions } from "./query/write-option
 import { CustomSourceAdapter } from "./sources/custom-source.js";
 import { returnedRdd } from "./sources/returned-rdd.js";
 import { BuiltInSource, type CustomSource, type Source } from "./sources/source.js";
+import { type StreamingDataFrame, streamingFrame } from "./streaming-data-frame.js";
 import { LookupTable, StreamTable } from "./table.js";
 
 /** The options of a stream-stream join. */

@@ -12,12 +12,6 @@ export {
   readStream,
   type TableJoinOptions,
 } from "./data-stream.js";
-export type {
-  FrameDestination,
-  StreamingDataFrame,
-  StreamKind,
-  WriteFrameOptions,
-} from "./frames/streaming-data-frame.js";
 export type { KafkaConnectionOptions, KafkaTlsOptions } from "./kafka/connection-options.js";
 export { type KafkaMessage, type KafkaSinkOptions, kafkaSink } from "./kafka/kafka-sink.js";
 export { type KafkaSourceOptions, kafkaSource } from "./kafka/kafka-source.js";
@@ -47,6 +41,12 @@ export { type IterableSourceOptions, iterableSource } from "./sources/iterable-s
 export { type MemorySource, memorySource } from "./sources/memory-source.js";
 export type { BuiltInSource, CustomSource, Source } from "./sources/source.js";
 export type { StateRow } from "./state/state-rows.js";
+export type {
+  FrameDestination,
+  StreamingDataFrame,
+  StreamKind,
+  WriteFrameOptions,
+} from "./streaming-data-frame.js";
 export {
   type LookupTable,
   type StreamTable,

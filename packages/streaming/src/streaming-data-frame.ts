@@ -13,17 +13,17 @@ import {
   type SqlSession,
   type StreamInput,
 } from "volley/sql";
-import { invalidArgument, requireOneOf } from "../core/arguments.js";
-import type { Duration } from "../core/duration.js";
-import type { DataStream } from "../data-stream.js";
-import type { StreamNode } from "../query/stream-plan.js";
-import type { StreamingQuery } from "../query/streaming-query.js";
-import { parseWatermarkOptions, type WatermarkOptions, type WatermarkSettings } from "../query/watermark-options.js";
-import type { WriteStreamOptions } from "../query/write-options.js";
-import { deltaSink } from "../sinks/delta-sink.js";
-import { foreachBatch, type Sink } from "../sinks/sink.js";
-import { stateless, stepNodes } from "./step-nodes.js";
-import { typeOfStream } from "./type-of-stream.js";
+import { invalidArgument, requireOneOf } from "./core/arguments.js";
+import type { Duration } from "./core/duration.js";
+import type { DataStream } from "./data-stream.js";
+import { stateless, stepNodes } from "./frames/step-nodes.js";
+import { typeOfStream } from "./frames/type-of-stream.js";
+import type { StreamNode } from "./query/stream-plan.js";
+import type { StreamingQuery } from "./query/streaming-query.js";
+import { parseWatermarkOptions, type WatermarkOptions, type WatermarkSettings } from "./query/watermark-options.js";
+import type { WriteStreamOptions } from "./query/write-options.js";
+import { deltaSink } from "./sinks/delta-sink.js";
+import { foreachBatch, type Sink } from "./sinks/sink.js";
 
 /**
  * Where a streaming DataFrame is written: to a sink, to a named Delta table as by `deltaSink`, or to a function that gets
