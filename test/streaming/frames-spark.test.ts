@@ -14,7 +14,8 @@ it.each(Object.entries(FRAME_SCRIPTS))("%s", async (name, { query: build, input,
   const directory = newDirectory();
   const sink = memorySink<object>();
   const stream = build(await SqlSession.create(context()), readStream(context(), fileSource(directory)));
-  const options = { sink, outputMode, checkpointLocation: newDirectory() };
+  // One partition of state takes less time. The test of the recipe has several.
+  const options = { sink, outputMode, checkpointLocation: newDirectory(), numPartitions: 1 };
   const files = [...STEPS[input].entries()];
   const reports: StreamingQueryProgress[] = [];
   for (const run of [files.slice(0, RESTART_BEFORE), files.slice(RESTART_BEFORE)]) {
