@@ -320,7 +320,7 @@ class RunningQuery implements StreamingQuery {
       this.#warnSometimes(
         "LATE_ROWS_DROPPED",
         `dropped ${numRowsDroppedByWatermark} late rows in batch ${batchId}. Increase the delay of withWatermark to keep ` +
-          "such rows, or receive them with lateRowSink. numRowsDroppedByWatermark in the progress reports counts further ones",
+          "such rows, or receive those of typed operators with lateRowSink. numRowsDroppedByWatermark in the progress reports counts further ones",
       );
     }
     if (numFutureRows > 0) {
