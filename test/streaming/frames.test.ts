@@ -16,6 +16,7 @@ import {
   type WriteStreamOptions,
 } from "volley/streaming";
 import { z } from "zod";
+import { warningsOf } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "../sql/fixture.ts";
 import { expectedRows } from "../sql/oracle.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, sorted, temporaryDirectories } from "./kit.ts";
@@ -176,6 +177,65 @@ describe("row by row", () => {
     expect(await declared.toDF(session).schema()).toEqual([{ name: "n", type: "INTEGER" }]);
     const changed = declared.map((row) => row).toDF(session);
     expect((await errorOf(changed.schema())).message).toMatch(/toDF needs a schema/);
+  });
+});
+
+describe("input", () => {
+  it("keeps the microseconds of a Delta table and of Parquet files, also in a partition column", async () => {
+    const stored = session.sql`select 1 as id, make_timestamptz(1704067200123000 + n) as "at", make_timestamp(n) as local,
+      date '2024-01-02' as day, make_timestamptz(7) as part from (values (456), (789)) t(n)`;
+    const [parquet, delta] = [join(newDirectory(), "files"), newDirectory()];
+    await stored.write.parquet(parquet);
+    await stored.write.delta(delta, { partitionBy: ["day", "part"] });
+    const texts = (df: F.DataFrame) =>
+      df.dropDuplicates("id", "at").selectExpr("concat_ws('|', at, local, day, part) as text");
+    for (const source of [fileSource(parquet, { format: "parquet" }), deltaSource(delta)]) {
+      const sink = memorySink();
+      const query = await readStream(vc, source)
+        .toDF(session)
+        .transform(texts)
+        .writeStream({ sink, trigger: AVAILABLE_NOW });
+      await query.awaitTermination();
+      expect(sorted(allRows(sink))).toEqual(sorted(await texts(stored).collect()));
+      // Functions on typed rows still get Dates.
+      const typed = memorySink<F.Row>();
+      await (await readStream(vc, source).writeStream({ sink: typed, trigger: AVAILABLE_NOW })).awaitTermination();
+      expect(allRows(typed)[0]?.at).toBeInstanceOf(Date);
+    }
+  });
+
+  it("takes an instant as text only with its zone, and says how to convert other values", async () => {
+    const read = (at: unknown) => session.createDataFrame([{ at }], "at timestamp").collect();
+    expect(await read("2024-01-01T05:31:00+05:30")).toEqual([{ at: minute(1) }]);
+    expect((await errorOf(read("2024-01-01 05:31:00"))).message).toMatch(/varchar, and cast/);
+    expect((await errorOf(read(1704067200000))).message).toMatch(/new Date/);
+  });
+
+  it("warns of a field in another case, and of a batch without any event time", async () => {
+    const warnings = warningsOf(vc);
+    const source = memorySource<object>();
+    const timed = readStream(vc, source).toDF(session, "at timestamp").withWatermark("at", 0);
+    await using query = await timed.writeStream({ sink: memorySink() });
+    await feed(query, source, new Array(100).fill({ At: minute(0) }));
+    expect(warnings).toEqual([
+      expect.stringMatching(/"at" is null .* "At"/),
+      expect.stringMatching(/100 rows .* is null/),
+    ]);
+  });
+
+  it("converts Kafka's bytes to text, and rows to JSON", async () => {
+    const messages = session.createDataFrame(
+      [{ value: Buffer.from("café") }, { value: Buffer.from("café", "latin1") }],
+      "value binary",
+    );
+    const texts = messages.selectExpr("try_cast(value as string) as text", "1 as `a b`");
+    expect(await texts.selectExpr("to_json(struct(*)) as value").collect()).toEqual([
+      { value: '{"text":"café","a b":1}' },
+      { value: '{"a b":1}' },
+    ]);
+    expect((await errorOf(messages.selectExpr("cast(value as string)").collect())).message).toMatch(
+      /not UTF-8.*try_cast/,
+    );
   });
 });
 
@@ -340,6 +400,26 @@ describe("sinks", () => {
       table.createOrReplaceTempView("stored");
       expect(await session.sql(`${select} from stored order by 1`).collect()).toEqual(expected);
     }
+  });
+
+  it("a table exists before its first row, and keeps its closed windows if the output mode changes", async () => {
+    const [files, checkpointLocation] = [newDirectory(), newDirectory()];
+    const start = async (outputMode: Options["outputMode"]) => {
+      const query = await readStream(vc, fileSource(files, { format: "json" }))
+        .toDF(session, "at timestamp")
+        .withWatermark("at", 0)
+        .groupBy("at")
+        .count()
+        .writeStream({ table: "minutes", outputMode, checkpointLocation, trigger: AVAILABLE_NOW });
+      await query.awaitTermination();
+      return session.table("minutes").collect();
+    };
+    expect((await errorOf(start("update"))).code).toBe("INVALID_ARGUMENT");
+    expect(await session.catalog.tableExists("minutes")).toBe(false);
+    expect(await start("append")).toEqual([]);
+    addFile(files, "1.json", [JSON.stringify({ at: minute(1) })]);
+    expect(await start("append")).toEqual([{ at: minute(1), count: 1 }]);
+    expect((await errorOf(start("complete"))).code).toBe("CHECKPOINT_MISMATCH");
   });
 
   it("other sinks get the values of collect", async () => {

@@ -363,6 +363,7 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: options.columns?.slice(),
+    readsTimesAsText: options.readsTimesAsText,
     isInlined: isOptimized(context, "inlineDecoding"),
     compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,

@@ -19,9 +19,9 @@ import type { DataStream } from "./data-stream.js";
 import { stateless, stepNodes } from "./frames/step-nodes.js";
 import { typeOfStream } from "./frames/type-of-stream.js";
 import type { StreamNode } from "./query/stream-plan.js";
-import type { StreamingQuery } from "./query/streaming-query.js";
+import { checkQuery, type StreamingQuery } from "./query/streaming-query.js";
 import { parseWatermarkOptions, type WatermarkOptions, type WatermarkSettings } from "./query/watermark-options.js";
-import type { WriteStreamOptions } from "./query/write-options.js";
+import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
 import { deltaSink } from "./sinks/delta-sink.js";
 import { foreachBatch, type Sink } from "./sinks/sink.js";
 
@@ -177,13 +177,21 @@ function defineFrameClass() {
         throw invalidArgument("writeStream takes exactly one of the options sink, table and foreachBatch");
       if ("lateRowSink" in options && options.lateRowSink !== undefined) throw noLateRowSink();
       if (f !== undefined) requireAnyFunction(f, "writeStream: foreachBatch");
-      const ofRows = table === undefined ? givenSink : deltaSink(this.pathOfTable(table));
+      const path = table === undefined ? undefined : this.pathOfTable(table);
+      const ofRows = path === undefined ? givenSink : deltaSink(path);
       const form = { bigints: false, keepsDigits: ofRows?.storesExactValues === true };
       const { steps, frameOfBatch } = await this.plan(f === undefined ? form : "dataFrames", site);
       const sink = f === undefined ? ofRows : foreachBatch((rows, batchId) => f(frameOfBatch(rows), batchId));
       const { origin, watermark } = this.#parts;
       const output = stepNodes(origin.node, steps, { site, watermark, outputMode: options.outputMode ?? "append" });
-      return site.attribute(() => origin.derive(output).writeStream({ ...options, sink: sink as Sink<unknown> }));
+      const stream = origin.derive(output);
+      const settings = { ...options, sink: sink as Sink<unknown> };
+      if (path !== undefined) {
+        // As in Spark, the table exists before it has rows. A query that cannot start creates none.
+        checkQuery(origin.context, output, parseWriteOptions(settings));
+        await site.attribute(() => frameOfBatch(origin.context.emptyRDD()).write.delta(path, { mode: "ignore" }));
+      }
+      return site.attribute(() => stream.writeStream(settings));
     }
   }
   withArgumentCheck(StreamingFrame);
@@ -202,7 +210,7 @@ function defineFrameClass() {
 function noLateRowSink(): VolleyError {
   return IncrementalDataFrame.refusal(
     "lateRowSink",
-    "numRowsDroppedByWatermark in the progress counts late rows. To keep them, call toStream(), and then withWatermark",
+    "numRowsDroppedByWatermark in the progress counts late rows. Only the watermark and the stateful operators of a typed stream can keep them",
   );
 }
 

@@ -44,7 +44,7 @@ export const WARNINGS = {
   METRIC_UNDEFINED: { kind: "answer", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },
   LOW_RECALL: { kind: "answer", doc: "A similarity join will miss many pairs. Change the options that the message names." },
   LATE_ROWS_DROPPED: { kind: "answer", doc: "A stream drops rows behind its watermark. Increase the delay, give each source a watermark, or pass `lateRowSink`." },
-  EVENT_TIME_IMPLAUSIBLE: { kind: "answer", doc: "Event times are in 1970 or far in the future. Give them in milliseconds, or increase `maxAhead`." },
+  EVENT_TIME_IMPLAUSIBLE: { kind: "answer", doc: "Event times are null, in 1970 or far in the future. Give them in milliseconds, or increase `maxAhead`." },
   STREAM_TABLE_INCOMPLETE: { kind: "answer", doc: "The table of a stream's join may lack rows or have old ones. Load it from its start, with unique keys, as the message describes." },
   STREAM_FILE_CHANGED: { kind: "answer", doc: "A file has changed after a stream read it, so rows are missing or repeated. Deliver corrections as new files." },
   STATE_TYPE_CHANGED: { kind: "answer", doc: "The keys or the state of a stream differ in type from the stored ones. Handle both, and pass `allowChanges`." },

@@ -54,6 +54,8 @@ export interface RowOptions {
   readonly columns: readonly string[] | undefined;
   /** Whether the optimization `inlineDecoding` is on. */
   readonly isInlined?: boolean;
+  /** See `ReadRecordsOptions`. */
+  readonly readsTimesAsText?: boolean | undefined;
 }
 
 export interface ReadContext extends RowOptions {

@@ -64,6 +64,8 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
   const { schema } = context;
   const fields = selected.map(({ column, type }): BuiltField<R> => {
     const isUsed = !context.isInlined || isNeeded(column.name, context);
+    if (context.readsTimesAsText && context.type === undefined && hasTimestamps(column))
+      return { name: column.name, type, isUsed, reader: column.reader({ kind: "string", isNullable: true }) };
     const inline = context.isInlined && canInline(type) ? column.inline?.(type, isUsed) : undefined;
     return { name: column.name, type, isUsed, reader: inline ?? column.reader(type) };
   });
@@ -88,6 +90,11 @@ interface BuiltField<R> {
   /** A field that is not used is only validated. */
   readonly isUsed: boolean;
   readonly reader: InlineReader<R> | ((record: R) => unknown);
+}
+
+/** A partition column has no stored type. */
+function hasTimestamps<R>({ type, stored }: Column<R>): boolean {
+  return type === "Date" && !(stored?.kind === "date" && stored.stored === "date");
 }
 
 /** The null of a field that is optional but not nullable becomes undefined. */

@@ -139,11 +139,15 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     const { functions } = this.session;
     // A line break ends a comment.
     const sparkText = `select ${expressions.join("\n, ")}\nfrom ${SELECTED_ROWS}`;
-    const text = translate({ parts: [sparkText], values: [], isRegistered: (name) => functions.has(name) }).parts.join(
-      "",
-    );
-    const query = { text, sparkText, parameters: {}, views: new Map([[SELECTED_ROWS, this.node]]), functions };
-    return this.derive("selectExpr", (input, builder) => selectText(input, query, builder), null);
+    const isRegistered = (name: string) => functions.has(name);
+    const textFor = (starColumns: readonly string[]) =>
+      translate({ parts: [sparkText], values: [], isRegistered, starColumns }).parts.join("");
+    // What is not supported fails now, although only an action knows the columns.
+    textFor([]);
+    const query = { sparkText, parameters: {}, views: new Map([[SELECTED_ROWS, this.node]]), functions };
+    const build: Build = (input, builder) =>
+      selectText(input, { ...query, text: textFor(visibleColumns(input).map(({ name }) => name)) }, builder);
+    return this.derive("selectExpr", build, null);
   }
 
   /**
@@ -626,6 +630,11 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     names: readonly string[],
     grouping: AggregateFrame["grouping"],
   ): GroupedData<T & Q, Keys, KeysQ, Kind> {
+    if (names.some((name: unknown) => name instanceof Column))
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `${method} takes names. Add a computed key, such as a window, with withColumn first`,
+      );
     requireNames(names, method);
     return new GroupedData((aggregates, pivoted) => {
       const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));

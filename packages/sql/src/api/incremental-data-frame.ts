@@ -29,6 +29,8 @@ export type StreamOutput = { readonly bigints: boolean; readonly keepsDigits: bo
 
 export interface IncrementalStep {
   readonly hasWatermark: boolean;
+  /** A zod schema may ask for Dates. */
+  readonly takesTimesAsText: boolean;
   readonly state: StepState | undefined;
   apply(rows: RDD<unknown>, batch: BatchOfStep): Promise<RDD<unknown>>;
 }
@@ -142,6 +144,7 @@ export abstract class IncrementalDataFrame<Kind extends FrameKind, T, Q> extends
       return {
         steps: steps.map((step) => ({
           hasWatermark: step.spec.timed !== undefined,
+          takesTimesAsText: records.schema === undefined,
           state: step.state,
           apply: (rows, batch) => stepRdd(step, shared, rows, batch),
         })),

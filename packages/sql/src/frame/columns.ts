@@ -40,9 +40,13 @@ export function findColumn<Column extends FrameColumn>(columns: readonly Column[
 
 export function missingColumn(columns: Columns, name: string): VolleyError {
   const names = columns.map(qualifiedName);
+  const struct = columns.find((column) => name.toLowerCase().startsWith(`${column.name.toLowerCase()}.`));
+  const hint = struct
+    ? `. For the fields of a struct, use unnest("${struct.name}") or getField`
+    : wrongSeparatorHint(names);
   return new VolleyError(
     "SQL_ANALYSIS",
-    `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}${wrongSeparatorHint(names)}`,
+    `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}${hint}`,
   );
 }
 

@@ -85,7 +85,10 @@ export function requireIncremental(root: Frame): void {
     if (frame.kind === "aggregate") frame.values.forEach(requireAllowedAggregates);
     const method = NOT_AFTER_AGGREGATION[frame.kind];
     if (isAggregated && method !== undefined)
-      throw notOnStreams(`${method} after an aggregation`, `Use foreachBatch, or ${AFTER_TO_STREAM} its operators`);
+      throw notOnStreams(
+        `${method} after an aggregation`,
+        "Use foreachBatch, or write to a table, and read that with deltaSource in a second query",
+      );
     isAggregated ||= frame.kind === "aggregate";
   }
 }

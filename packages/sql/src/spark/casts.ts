@@ -52,7 +52,10 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
   const cast = (sql: string, to = type) => `${keyword}${castTo(sql, to)}`;
   if (/^timestamp(tz|_ltz)?$/.test(name)) return asInstant(x, onError);
   if (name === "date") return asDate(x, onError);
-  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name)) return castText(x.sql, x.type);
+  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name))
+    return x.type.id === "BLOB" && onError === "null"
+      ? once([x], (bytes) => `try(decode(${bytes}))`)
+      : castText(x.sql, x.type);
   if (name === "binary") return isText(x) ? `encode(${x})` : cast(x.sql);
   if (INTEGER.test(type)) {
     if (isText(x)) return fromText(x, (text) => parseInteger(text, type), type, withFractionAdvice(onError));

@@ -15,10 +15,15 @@ export function scalarText(x: string, type: SqlType): string {
   if (type.id === "DOUBLE") return floatingText(x);
   if (type.id === "TIMESTAMP_TZ") return `CAST(CAST(${x} AS TIMESTAMP) AS VARCHAR)`;
   if (type.id === "DECIMAL") return `regexp_replace(${text}, '^(-?)[.]', '\\10.')`;
-  if (type.id === "BLOB") return `decode(${x})`;
+  if (type.id === "BLOB") return once([x], utf8Text);
   if (type.children.length === 0 && type.id !== "INTERVAL") return text;
   const kind = type.id === "INTERVAL" ? "an interval" : "a nested value";
   return failure(text, `is ${kind}, whose text would not be Spark's. For DuckDB's text, cast it in expr`, "VARCHAR");
+}
+
+function utf8Text(bytes: string): string {
+  const problem = "is not UTF-8. To get null for such bytes, use tryCast, or try_cast in SQL";
+  return `coalesce(try(decode(${bytes})), ${failure(`CAST(${bytes} AS VARCHAR)`, problem, "VARCHAR")})`;
 }
 
 /** For a large FLOAT, Spark's digits depend on the version of Java. */

@@ -3,7 +3,7 @@
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import type { Batch } from "volley/extend";
-import { showValue } from "volley/internal";
+import { showValue, warnOnce } from "volley/internal";
 import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { duckdb, executionError } from "../base/duckdb.js";
 import { encode } from "../types/exchange-encoding.js";
@@ -68,6 +68,7 @@ export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: u
   }));
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
+  let isFirst = true;
   return (input) => {
     const isList = !inferred && schema === undefined && Array.isArray(input);
     if (isList && input.length !== columns.length) throw invalid(`a row must have ${columns.length} values`, input);
@@ -75,6 +76,8 @@ export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: u
       ? Object.fromEntries(columns.map(({ name }, index) => [name, input[index]]))
       : storedRow(schema, input, invalidRow);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
+    if (isFirst) warnOfOtherCase(columns, row);
+    isFirst = false;
     const extra = findUnknown?.(row);
     if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
     return fields.map(({ name, notNull, convert }) => {
@@ -83,6 +86,19 @@ export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: u
       return value;
     });
   };
+}
+
+/** Names in SQL are not case-sensitive, but the fields of a row are. */
+function warnOfOtherCase(columns: readonly TableColumn[], row: object): void {
+  const keys = Object.keys(row);
+  for (const { name } of columns.filter((column) => !keys.includes(column.name))) {
+    const other = keys.find((key) => key.toLowerCase() === name.toLowerCase());
+    if (other !== undefined)
+      warnOnce(
+        "FIELD_NOT_READ",
+        `The column "${name}" is null in rows that have the field "${other}". Spell it that way in the schema`,
+      );
+  }
 }
 
 function invalidRow(problem: string): VolleyError {

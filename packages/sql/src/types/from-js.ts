@@ -3,7 +3,7 @@
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { jsonTextOf } from "volley/formats";
-import { showValue } from "volley/internal";
+import { parseIsoDate, showValue, warnOnce } from "volley/internal";
 import {
   asStoredDate,
   bytesOf,
@@ -14,11 +14,12 @@ import {
   isUnicode,
   isValidDate,
   kindOf,
+  ticksOfTime,
   unscaledDecimal,
   type ValueType,
 } from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
-import { childType, integerBits, isInteger, isUnsigned, type SqlType, transferType } from "./sql-type.js";
+import { childType, integerBits, isInteger, isTimestamp, isUnsigned, type SqlType, transferType } from "./sql-type.js";
 import { MS_PER_DAY } from "./to-js.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
@@ -32,9 +33,31 @@ export function fromJs(type: SqlType, label: string, declared?: ValueType): From
     if (value === null || value === undefined) return null;
     const converted = convert(asStoredDate(value));
     if (converted !== undefined) return converted;
-    const hint = typeof value === "string" && !isUnicode(value) ? ", which has a lone surrogate" : "";
+    const hint = hintFor(value, type);
     throw new VolleyError("INVALID_DATA", `${label} must be of type ${type.sql}, but it is ${showValue(value)}${hint}`);
   };
+}
+
+function dateOf(value: unknown): Date | undefined {
+  if (typeof value === "string") return parseIsoDate(value);
+  return isValidDate(value) ? value : undefined;
+}
+
+function hintFor(value: unknown, type: SqlType): string {
+  if (typeof value === "number" && isTimestamp(type)) return ". For epoch milliseconds, pass new Date(value)";
+  if (typeof value !== "string") return "";
+  return isUnicode(value) ? ". To parse text, give it the type varchar, and cast that" : ", which has a lone surrogate";
+}
+
+/** Returns the microseconds of a Date or of ISO 8601 text. An instant needs a zone, because SQL would use the session's. */
+function microsecondsOf(value: unknown, needsZone: boolean, label: string): bigint | undefined {
+  if (isValidDate(value)) return BigInt(value.getTime()) * 1000n;
+  if (typeof value !== "string" || (needsZone && !/:[\d.]+[Z+-]/.test(value))) return undefined;
+  const nanoseconds = ticksOfTime(value, 1n);
+  if (nanoseconds === undefined) return undefined;
+  const rest = ((nanoseconds % 1000n) + 1000n) % 1000n;
+  if (rest !== 0n) warnOnce("PRECISION_LOST", `${label} has digits below a microsecond, so they were rounded down`);
+  return (nanoseconds - rest) / 1000n;
 }
 
 /** The returned function returns undefined for a value that does not fit. */
@@ -58,7 +81,7 @@ function tryFromJs(
     return (value) => (typeof value === "number" && Object.is(Math.fround(value), value) ? value : undefined);
   if (id === "DATE" && stored === "date") {
     return (value) => {
-      const days = isValidDate(value) ? value.getTime() / MS_PER_DAY : Number.NaN;
+      const days = Number(dateOf(value)) / MS_PER_DAY;
       return Number.isInteger(days) ? api.dateValue(days) : undefined;
     };
   }
@@ -72,11 +95,17 @@ function tryFromJs(
     case "BLOB":
       return (value) => (kindOf(value) === "bytes" ? api.blobValue(bytesOf(value)!) : undefined);
     case "DATE":
-      return (value) => (isValidDate(value) ? api.dateValue(Math.floor(value.getTime() / MS_PER_DAY)) : undefined);
+      return (value) => {
+        const date = dateOf(value);
+        return date && api.dateValue(Math.floor(date.getTime() / MS_PER_DAY));
+      };
     case "TIMESTAMP":
     case "TIMESTAMP_TZ": {
       const Timestamp = id === "TIMESTAMP" ? api.DuckDBTimestampValue : api.DuckDBTimestampTZValue;
-      return (value) => (isValidDate(value) ? new Timestamp(BigInt(value.getTime()) * 1000n) : undefined);
+      return (value) => {
+        const micros = microsecondsOf(value, id === "TIMESTAMP_TZ", label);
+        return micros === undefined ? undefined : new Timestamp(micros);
+      };
     }
     case "LIST": {
       const element = fromJs(childType(type), `an element of ${label}`, declaredItem(declared));

@@ -217,7 +217,7 @@ function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape, al
     const option = `give writeStream the option allowChanges: ["${kind}"]`;
     const advice =
       changes === undefined
-        ? "Undo the change, or use a new checkpointLocation. Only parts that have a name can be added or removed, and " +
+        ? "Undo the change, or use a new checkpointLocation. Only parts of a typed stream that have a name can be added or removed, and " +
           `a changed part needs a new name, so call name() on them (for an existing part, in a run of its own) and ${option}`
         : `To keep the other parts, start the new ones empty and discard the missing ones, ${option}`;
     const list = (parts: readonly PartIdentity[]) =>

@@ -35,7 +35,9 @@ const NEVER = Number.MAX_SAFE_INTEGER;
 export function stepNodes(input: StreamNode, steps: readonly IncrementalStep[], query: FrameQuery): StreamNode {
   let node = input;
   for (const step of steps) {
-    node = nodeOfStep(node, step, query);
+    node = { ...nodeOfStep(node, step, query), takesTimesAsText: step.takesTimesAsText };
+    // The last step reports its event times for the progress, but yields plain rows, so there is no time to remove.
+    if (step.state === undefined && step.hasWatermark) node = stateless(node, ([rows]) => rows);
     if (step.state?.kind === "deduplication") node = deduplication(node, step.state, query);
     if (step.state?.kind === "aggregation") node = aggregation(node, step.state, query);
   }
@@ -56,9 +58,7 @@ function nodeOfStep(parent: StreamNode, step: IncrementalStep, { watermark }: Fr
       isLast ? undefined : (watermark?.delayMs ?? 0),
     );
   const assign: WatermarkNode["assign"] = (rows, observer, batch) => step.apply(rows, { ...batch, observer });
-  const node = { ...watermark, kind: "watermark", parents: [parent], assign } as const;
-  // The last step reports its event times for the progress, but yields plain rows, so there is no time to remove.
-  return isLast ? stateless(node, ([rows]) => rows) : node;
+  return { ...watermark, kind: "watermark", parents: [parent], assign };
 }
 
 function deduplication(parent: StreamNode, { keys, expiry, signature }: Deduplication, query: FrameQuery): StreamNode {
@@ -108,7 +108,9 @@ function aggregation(parent: StreamNode, state: Aggregation, { site, outputMode 
   // DuckDB has assigned the windows. To the state, each group is the last millisecond before its closing time.
   const lastMilliseconds = stateless(parent, ([rows]) => rows.map(beforeClosing as never), parent.delayMs);
   const windows = { sizeMs: 1, slideMs: 1, weightOf: rowCountOf.bind(undefined, keyCount) };
-  const operator = { ...windowTotals(key, windows, aggregator), name: "agg", signature };
+  // The other modes have removed the closed windows, and complete mode has emitted the open ones.
+  const mode = outputMode === "complete" ? " in complete mode" : "";
+  const operator = { ...windowTotals(key, windows, aggregator), name: "agg", signature: signature + mode };
   return stateless(
     withoutEventTime({ ...common, parents: [lastMilliseconds], delayMs: parent.delayMs, operator }),
     toRows,

@@ -193,9 +193,14 @@ export class QueryExecution {
     const wake = () => {
       if (settings.intervalMs === 0) this.#alarm.wake();
     };
-    for (const [index, { source }] of stream.sources.entries()) {
+    for (const [index, node] of stream.sources.entries()) {
+      const readsTimesAsText =
+        stream.nodes.every((other) => other.takesTimesAsText || !other.parents.includes(node)) &&
+        node !== stream.nodes.at(-1);
       const log = { directory, epoch, prefix: `sources/${stream.sourceIds[index]}` };
-      this.#readers.push(source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn }));
+      this.#readers.push(
+        node.source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn, readsTimesAsText }),
+      );
     }
   }
 

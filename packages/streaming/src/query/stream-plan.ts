@@ -15,6 +15,8 @@ interface NodeBase {
   readonly parents: readonly StreamNode[];
   /** The delay of the `withWatermark` that the rows' event time comes from. Undefined if they have no event time. */
   readonly delayMs: number | undefined;
+  /** Whether the timestamps in the rows of its parent may be ISO 8601 text instead of Dates. */
+  readonly takesTimesAsText?: boolean;
 }
 
 export interface SourceNode extends NodeBase {

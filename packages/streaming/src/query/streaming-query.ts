@@ -56,18 +56,28 @@ const RECENT_PROGRESS_MAX = 100;
 /** A query may run for months, so a warning about its rows is repeated, but not for every batch. */
 const WARNING_INTERVAL_MS = 3_600_000;
 
+function sinksOf({ sink, lateRowSink, badRecordSink }: QuerySettings): AttachableSink[] {
+  return [sink, lateRowSink ?? {}, badRecordSink ?? {}] as AttachableSink[];
+}
+
+/** Returns the plan of a query, unless its operators, its sources or its sinks reject it. It writes nothing. */
+export function checkQuery(context: VolleyContext, output: StreamNode, settings: QuerySettings): StreamPlan {
+  const stream = planStream(output, settings.outputMode);
+  // Throws CONTEXT_STOPPED before anything is written.
+  context.emptyRDD();
+  for (const { source } of stream.sources) source.check(context);
+  for (const [index, sink] of sinksOf(settings).entries())
+    sink[CHECK]?.(context, index === 0 ? roleOfSink(stream, settings) : {});
+  return stream;
+}
+
 export async function startQuery(
   context: VolleyContext,
   output: StreamNode,
   settings: QuerySettings,
 ): Promise<StreamingQuery> {
   const site = new CallSite("writeStream");
-  const stream = planStream(await withExpandedFrames(output, settings), settings.outputMode);
-  // Throws CONTEXT_STOPPED before anything is written.
-  context.emptyRDD();
-  for (const { source } of stream.sources) source.check(context);
-  const sinks = [settings.sink, settings.lateRowSink ?? {}, settings.badRecordSink ?? {}] as AttachableSink[];
-  for (const [index, sink] of sinks.entries()) sink[CHECK]?.(context, index === 0 ? roleOfSink(stream, settings) : {});
+  const stream = checkQuery(context, await withExpandedFrames(output, settings), settings);
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
   const directory = checkpointLocation === undefined ? files.temporaryDirectory() : files.directory(checkpointLocation);
@@ -102,7 +112,7 @@ export async function startQuery(
     throw error;
   }
   try {
-    for (const sink of sinks) sink[ATTACH]?.(query);
+    for (const sink of sinksOf(settings)) sink[ATTACH]?.(query);
   } catch (error) {
     await query.stop();
     throw error;
@@ -328,6 +338,13 @@ class RunningQuery implements StreamingQuery {
         "EVENT_TIME_IMPLAUSIBLE",
         `read ${numFutureRows} rows in batch ${batchId} whose event time is too far in the future to move the watermark. ` +
           "Check that the times are in milliseconds, or increase the option maxAhead of withWatermark",
+      );
+    }
+    if (counts.numRowsWithoutEventTime >= Math.max(ONLY_BAD_RECORDS_MIN, counts.numInputRows)) {
+      this.#warnSometimes(
+        "EVENT_TIME_IMPLAUSIBLE",
+        `read ${counts.numRowsWithoutEventTime} rows in batch ${batchId} whose event time is null, which is most or all of ` +
+          "them. They are in no window. Check the name and the format of the field that the time comes from",
       );
     }
     if (counts.numBadRecords >= Math.max(ONLY_BAD_RECORDS_MIN, counts.numInputRows)) {

@@ -115,7 +115,7 @@ class DeltaSource extends BuiltInSource<unknown> {
     return readDeltaBatch(call, range, { ...options, minPartitions: 1 });
   }
 
-  open({ context, signal, numPartitions }: ReaderContext): SourceReader<unknown> {
+  open({ context, signal, numPartitions, readsTimesAsText }: ReaderContext): SourceReader<unknown> {
     const { maxCommitsPerTrigger = COMMITS_PER_TRIGGER, changes = false, ...options } = this.#options;
     const call = { context, path: this.#path, site: this.#site, signal };
     /** The end that `limitToAvailable` has fixed. */
@@ -133,7 +133,7 @@ class DeltaSource extends BuiltInSource<unknown> {
         for (const read of start === null ? [end] : [start, end]) await requireSameTable(call, options, read, latest);
       },
     });
-    const batchOptions = { ...options, minPartitions: numPartitions };
+    const batchOptions = { ...options, minPartitions: numPartitions, readsTimesAsText };
     return {
       async limitToAvailable() {
         limit = await latestDeltaOffset(call, options);

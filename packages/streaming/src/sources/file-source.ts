@@ -227,7 +227,7 @@ class FileReader implements SourceReader<unknown> {
     const { format, readerOptions } = this.#settings;
     const inputs = await this.#inputsOf(end);
     if (inputs.length === 0) return context.emptyRDD();
-    const options = { ...readerOptions, minPartitions: numPartitions };
+    const options = { ...readerOptions, minPartitions: numPartitions, readsTimesAsText: this.#query.readsTimesAsText };
     if (format !== undefined)
       return this.#withPieces(readRecordFiles(context, format, inputs, "fileSource", options), inputs);
     const paths = inputs.map(({ path }) => escapeWildcards(path));
@@ -244,7 +244,7 @@ class FileReader implements SourceReader<unknown> {
       const records = (await this.read(start, end)).map((row) => ({ row }));
       return { records: await this.#withPieces(records, inputs), withRowType: (rows) => rows };
     }
-    const options = { ...readerOptions, minPartitions: numPartitions };
+    const options = { ...readerOptions, minPartitions: numPartitions, readsTimesAsText: this.#query.readsTimesAsText };
     const checked = readRecordsOrBad(context, format, inputs, "fileSource", options);
     await this.#withPieces(checked.records, inputs);
     return checked;

@@ -30,6 +30,8 @@ export interface SparkText {
   readonly isRegistered?: (name: string) => boolean;
   /** Whether a value stands for an expression, which keeps its own meaning. */
   readonly isExpression?: (value: unknown) => boolean;
+  /** The columns of `*` in `struct`, if the text reads only one known table. */
+  readonly starColumns?: readonly string[];
 }
 
 /** DuckDB's SQL, as a template. Uses of the same value have the same name. */
@@ -416,6 +418,9 @@ class Translator {
     const fields = items.flatMap((item, index): [string, string][] => {
       const key = items[index - 1];
       const last = item.at(-1);
+      const { starColumns } = this.#text;
+      if (name === "struct" && item.length === 1 && is(last, "*") && starColumns !== undefined)
+        return starColumns.map((column) => [quoteName(column), quoteName(column)]);
       if (is(last, "*")) throw unsupported(`* in ${name}`);
       if (name === "struct" && last !== undefined && is(item.at(-2), "as"))
         return [[this.#name(last, true), this.#argument(item.slice(0, -2))]];
