@@ -71,7 +71,7 @@ import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
-type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown>;
+type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown> & Pick<ReadSettings, "readsTimesAsText">;
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;

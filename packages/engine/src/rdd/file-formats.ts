@@ -37,8 +37,6 @@ export type BadRecordsOption = "fail" | "skip" | { add(record: BadRecord): void 
 
 /** The options of `jsonFile`, which the other readers also have. */
 export interface ReadRecordsOptions<T> {
-  /** @internal Without a schema, a column of timestamps is read as ISO 8601 text in UTC, which keeps all digits. */
-  readonly readsTimesAsText?: boolean | undefined;
   /** Picks fields by name, converts and validates them, and determines the type of the RDD. */
   readonly schema?: RowSchema<T> | undefined;
   /** The default is "fail". An accumulator receives at most 1,000 records per partition. */

@@ -54,7 +54,7 @@ export interface RowOptions {
   readonly columns: readonly string[] | undefined;
   /** Whether the optimization `inlineDecoding` is on. */
   readonly isInlined?: boolean;
-  /** See `ReadRecordsOptions`. */
+  /** Without a schema, timestamps are then ISO 8601 text in UTC, which keeps all digits. Streaming DataFrames set it. */
   readonly readsTimesAsText?: boolean | undefined;
 }
 
