@@ -3,42 +3,60 @@
  * table and then rows, and the rows must see those changes. `SEEDS=7` or `1-2000` selects the programs.
  */
 
-import { rmSync, utimesSync } from "node:fs";
+import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
-import { expect } from "vitest";
-import { type DataStream, fileSource, readStream, type Sink } from "volley/streaming";
+import { beforeAll, expect } from "vitest";
+import { type DataFrame, SqlSession } from "volley/sql";
+import { type DataStream, fileSource, readStream, type Sink, type StreamingDataFrame } from "volley/streaming";
 import { itEachSeed } from "../kit/each-seed.ts";
 import { chooseSeeds } from "../kit/seeds.ts";
 import { warningsOf } from "../kit/warnings.ts";
+import { drawFrameProgram } from "./frame-model.ts";
 import { AVAILABLE_NOW, addFile, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 import {
   contentsAfter,
   DELAY_MS,
   drawProgram,
-  ENDINGS,
+  END,
   LOGS,
   type Output,
+  type Program,
   type Row,
   randomRounds,
   SINKS,
-  STEPS,
 } from "./model.ts";
 
 const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
 const newDirectory = temporaryDirectories();
 const seeds = chooseSeeds("1-6");
-/** Moves the watermark past every other row. */
-const END: Row = { id: -1, key: null, time: 1e8, value: null, round: 0 };
+let session: SqlSession;
+beforeAll(async () => {
+  session = await SqlSession.create(context(), { warehouse: newDirectory(), timeZone: "UTC" });
+});
 const INPUTS = ["changes", "rows", "right"] as const;
 type Input = (typeof INPUTS)[number];
 const perInput = <T>(create: (input: Input) => T) =>
   Object.fromEntries(INPUTS.map((input) => [input, create(input)])) as Record<Input, T>;
 
-itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (seed) => {
-  const program = drawProgram(seed);
-  const { outputMode, effect, rounds } = program;
-  const [steps, ending] = [program.steps.map((name) => STEPS[name]!), ENDINGS[program.ending]!];
+const sortedByFields = (rows: readonly Row[]) =>
+  sorted(rows.map(({ id, key, time, value, round }) => [id, key, time, value, round]));
+
+/** Makes the next commit of a batch fail. Returns the function that undoes this. */
+function blockCommits(checkpointLocation: string): () => void {
+  const commits = join(checkpointLocation, "commits");
+  const moved = join(newDirectory(), "commits");
+  mkdirSync(commits, { recursive: true });
+  renameSync(commits, moved);
+  writeFileSync(commits, "");
+  return () => {
+    rmSync(commits);
+    renameSync(moved, commits);
+  };
+}
+
+async function check({ steps, ending, settings: program }: Program): Promise<void> {
+  const { seed, outputMode, effect, rounds, destination } = program;
   const [directory, random] = [newDirectory(), Prng.fromParts(seed, 1)];
   const data = perInput(() => randomRounds(random, rounds.length, program.hasLargeState));
   const fixed = randomRounds(random, 1).flat();
@@ -46,6 +64,8 @@ itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (
     LOGS[program.logs[input].kind]!(join(directory, input), program.logs[input].numPartitions),
   );
   const target = SINKS[program.sink]!.open(context(), join(directory, "output"), effect);
+  const checkpointLocation = join(directory, "checkpoint");
+  const table = `output_${seed}`;
 
   async function run({ limits, numPartitions, isAvailableNow, crash, crashAfter }: (typeof rounds)[0][0]) {
     let batches = 0;
@@ -55,11 +75,26 @@ itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (
     const read = perInput((input) => logs[input].read(context(), limits[input]).name(input));
     const timed = (rows: DataStream<Row>) =>
       rows.withWatermark((row) => row.time, DELAY_MS).filter(({ id }) => id >= 0);
-    const others = { context: context(), fixed, changes: () => read.changes, right: () => timed(read.right) };
+    let unblockCommits: (() => void) | undefined;
     const start = read.rows.transform((rdd) => {
       reach("computing");
+      if (destination === "table") {
+        // The sink of a named table cannot be wrapped, so the crash after it is a commit that fails.
+        reach("beforeSink");
+        if (crash === "afterSink" && batches === crashAfter) unblockCommits = blockCommits(checkpointLocation);
+        batches++;
+      }
       return rdd;
     });
+    const others = {
+      context: context(),
+      session,
+      fixed,
+      timed,
+      end: start.filter(({ id }) => id < 0),
+      changes: () => read.changes,
+      right: () => timed(read.right),
+    };
     const rows = steps.reduce((stream, step) => step.stream(stream, others), timed(start));
     const sink: Sink<Output> = {
       ...target.sink,
@@ -70,17 +105,24 @@ itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (
         batches++;
       },
     };
-    await using query = await ending.stream(rows, others).writeStream({
-      sink,
+    const foreachBatch = async (batch: DataFrame<Output>, batchId: number) =>
+      sink.addBatch(await batch.rdd(), batchId, undefined as never);
+    const destinations = { sink: { sink }, table: { table }, foreachBatch: { foreachBatch } };
+    // The other kinds of output only get `sink`, which they take in the same way.
+    const output = ending.stream(rows, others) as StreamingDataFrame<Output>;
+    await using query = await output.writeStream({
+      ...destinations[destination],
       outputMode,
       numPartitions,
       allowChanges: ["numPartitions"],
-      checkpointLocation: join(directory, "checkpoint"),
+      checkpointLocation,
       trigger: isAvailableNow ? AVAILABLE_NOW : undefined,
     });
     await query.processAllAvailable().catch((error: Error) => {
-      if (!error.message.includes("a planned crash")) throw new Error(JSON.stringify(program), { cause: error });
+      const isPlanned = error.message.includes(unblockCommits === undefined ? "a planned crash" : "commits");
+      if (!isPlanned) throw new Error(JSON.stringify(program), { cause: error });
     });
+    unblockCommits?.();
   }
 
   for (const [round, runs] of rounds.entries()) {
@@ -95,13 +137,28 @@ itEachSeed(seeds, "the program of the seed %i has the answer of arrays", async (
     }
   }
 
-  const others = { fixed, changes: data.changes.flat(), right: data.right.flat() };
-  const rows = steps.reduce<readonly Row[]>((array, step) => step.array(array, others), data.rows.flat());
+  const others = { session, fixed, changes: data.changes.flat(), right: data.right.flat() };
+  let rows: readonly Row[] = data.rows.flat();
+  for (const step of steps) {
+    const ofDataFrame = await step.dataFrame?.(rows, others);
+    rows = step.array(rows, others);
+    if (ofDataFrame !== undefined)
+      expect(sortedByFields(ofDataFrame), JSON.stringify(program)).toEqual(sortedByFields(rows));
+  }
   const arrange = ending.isOrdered && SINKS[program.sink]!.keepsOrder ? (output: Output[]) => output : sorted<Output>;
   const expected = contentsAfter([ending.array(rows, others)], effect);
-  expect(arrange(await target.read()), JSON.stringify(program)).toEqual(arrange(expected));
+  const actual = destination === "table" ? await session.table<Output>(table).collect() : await target.read();
+  expect(arrange(actual), JSON.stringify(program)).toEqual(arrange(expected));
+  const ofDataFrame = await ending.dataFrame?.(rows, others);
+  if (ofDataFrame !== undefined) expect(sorted(actual), JSON.stringify(program)).toEqual(sorted(ofDataFrame));
   rmSync(directory, { recursive: true });
-});
+}
+
+itEachSeed(seeds, "the program of the seed %i has the answer of arrays", (seed) => check(drawProgram(seed)));
+
+itEachSeed(chooseSeeds("1-3"), "the DataFrames of the seed %i have the answers of arrays and of all input", (seed) =>
+  check(drawFrameProgram(seed)),
+);
 
 itEachSeed(seeds, "the file of the seed %i, which is replaced between crashes, is stored once", async (seed) => {
   const [input, directory, random] = [newDirectory(), newDirectory(), Prng.fromParts(seed, 2)];

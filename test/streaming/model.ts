@@ -1,12 +1,13 @@
 /**
  * Random streaming programs, each with its answer on plain arrays. To cover another operator or sink, add an entry to
- * `STEPS`, `ENDINGS` or `SINKS`.
+ * `STEPS`, `ENDINGS` or `SINKS`. The operators of DataFrames are in frame-model.ts.
  */
 
 import { mkdirSync, readdirSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import type { VolleyContext } from "volley";
+import type { SqlSession } from "volley/sql";
 import {
   type DataStream,
   deltaSink,
@@ -17,6 +18,7 @@ import {
   type OutputMode,
   readStream,
   type Sink,
+  type StreamingDataFrame,
   type StreamTable,
   tableOf,
 } from "volley/streaming";
@@ -44,28 +46,44 @@ interface Others<T> {
   readonly changes: T;
   readonly right: T;
   readonly fixed: readonly Row[];
+  readonly session: SqlSession;
 }
-type Streams = Others<() => DataStream<Row>> & { readonly context: VolleyContext };
-type Arrays = Others<readonly Row[]>;
+export interface Streams extends Others<() => DataStream<Row>> {
+  readonly context: VolleyContext;
+  /** Has only `END`, and no event time. */
+  readonly end: DataStream<Row>;
+  /** Declares the event time, and then removes `END`. */
+  timed(rows: DataStream<Row>): DataStream<Row>;
+}
+export type Arrays = Others<readonly Row[]>;
 
 /** An operator that passes rows on. */
-interface Step {
+export interface Step {
   stream(rows: DataStream<Row>, others: Streams): DataStream<Row>;
   array(rows: readonly Row[], others: Arrays): readonly Row[];
+  /** Returns the result of the same DataFrame over all input, in any order. */
+  dataFrame?(rows: readonly Row[], others: Arrays): Promise<Row[]>;
 }
 
-interface Ending {
+export interface Ending {
   readonly modes: readonly OutputMode[];
   /** Whether the sink must get the rows in the order of the array. */
   readonly isOrdered?: true;
   /** Whether the output is the changes of a table, which replace each other in every mode. */
   readonly isTable?: true;
-  stream(rows: DataStream<Row>, others: Streams): DataStream<Output> | StreamTable<string, string>;
+  stream(
+    rows: DataStream<Row>,
+    others: Streams,
+  ): DataStream<Output> | StreamTable<string, string> | StreamingDataFrame<Output>;
   array(rows: readonly Row[], others: Arrays): Output[];
+  /** Returns the result of the same DataFrame over all input, in any order. */
+  dataFrame?(rows: readonly Row[], others: Arrays): Promise<Output[]>;
 }
 
 /** No row is this much older than an earlier one, so none is late. */
 export const DELAY_MS = 20_000;
+/** Moves the watermark past every other row. */
+export const END: Row = { id: -1, key: null, time: 1e8, value: null, round: 0 };
 const KEYS = [
   "a",
   "b",
@@ -79,13 +97,14 @@ const KEYS = [
   { shop: 1, user: null },
 ];
 
-const label = (value: unknown) => JSON.stringify(value);
-const matches = (a: Row, b: Row) => label(a.key) === label(b.key) && !label(a.key).includes("null");
+export const label = (value: unknown) => JSON.stringify(value);
+export const matches = (a: Row, b: Row) => label(a.key) === label(b.key) && !label(a.key).includes("null");
 const joined = (row: Row, value: unknown): Row => ({ ...row, value: `${row.value}+${value}` });
-const firstOfEachId = (rows: readonly Row[]) => rows.filter((row) => rows.find(({ id }) => id === row.id) === row);
+export const firstOfEachId = (rows: readonly Row[]) =>
+  rows.filter((row) => rows.find(({ id }) => id === row.id) === row);
 const idsOf = (ids: readonly number[]) => String(ids.toSorted((a, b) => a - b));
 
-function lookUp(rows: readonly Row[], joinType: "inner" | "left", tableAt: (row: Row) => readonly Row[]): Row[] {
+export function lookUp(rows: readonly Row[], joinType: "inner" | "left", tableAt: (row: Row) => readonly Row[]): Row[] {
   return rows.flatMap((row) => {
     const value = tableAt(row).findLast((other) => matches(row, other))?.value ?? undefined;
     return value === undefined && joinType === "inner" ? [] : joined(row, value);
@@ -118,7 +137,7 @@ const lookupJoin = (joinType: "inner" | "left"): Step => ({
   array: (rows, { fixed }) => lookUp(rows, joinType, () => fixed.filter(({ value }) => value !== null)),
 });
 
-const twice = (row: Row) => [row, joined(row, "again")];
+export const twice = (row: Row) => [row, joined(row, "again")];
 
 export const STEPS: Record<string, Step> = {
   filter: {
@@ -136,7 +155,7 @@ export const STEPS: Record<string, Step> = {
   leftTableOf: lookupJoin("left"),
 };
 
-function groups(rows: readonly Row[]): [string, Row[]][] {
+export function groups(rows: readonly Row[]): [string, Row[]][] {
   const keys = [...new Set(rows.map(({ key }) => label(key)))];
   return keys.map((key) => [key, rows.filter((row) => label(row.key) === key)]);
 }
@@ -428,12 +447,38 @@ export function randomRounds(random: Prng, rounds: number, hasLargeState = false
   );
 }
 
-export function drawProgram(seed: number) {
+export interface Program {
+  readonly steps: readonly Step[];
+  readonly ending: Ending;
+  /** Plain data, which a failure shows. */
+  readonly settings: ReturnType<typeof drawRuns> & {
+    readonly seed: number;
+    readonly steps: readonly string[];
+    readonly ending: string;
+    /** The option of `writeStream`. Only a DataFrame has others than `sink`. */
+    readonly destination: "sink" | "table" | "foreachBatch";
+  };
+}
+
+export function pickWith(random: Prng) {
+  return <T>(choices: readonly T[]) => choices[random.nextInt(choices.length)]!;
+}
+
+export function drawProgram(seed: number): Program {
   const random = new Prng(seed);
-  const pick = <T>(choices: readonly T[]) => choices[random.nextInt(choices.length)]!;
+  const pick = pickWith(random);
   const steps = Array.from({ length: random.nextInt(4) }, () => pick(Object.keys(STEPS)));
   const ending = pick(Object.keys(ENDINGS));
-  const { modes, isTable } = ENDINGS[ending]!;
+  return {
+    steps: steps.map((name) => STEPS[name]!),
+    ending: ENDINGS[ending]!,
+    settings: { seed, steps, ending, destination: "sink", ...drawRuns(random, ENDINGS[ending]!) },
+  };
+}
+
+/** Draws the output mode, the sink, the sources, and the runs of the query in each round. */
+export function drawRuns(random: Prng, { modes, isTable }: Ending) {
+  const pick = pickWith(random);
   const outputMode = pick(modes);
   const effect = ({ append: "adds", update: "updates", complete: "replaces" } as const)[
     isTable ? "update" : outputMode
@@ -465,5 +510,5 @@ export function drawProgram(seed: number) {
     const refused = { ...run(pick(["computing", "beforeSink"] as const)), crashAfter: 0 };
     rounds.at(-1)!.unshift(refused);
   }
-  return { seed, hasLargeState, correctsFiles, steps, ending, outputMode, effect, sink, logs, rounds };
+  return { hasLargeState, correctsFiles, outputMode, effect, sink, logs, rounds };
 }
