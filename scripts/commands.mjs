@@ -102,6 +102,7 @@ export const COMMANDS = {
     streaming: withParts({
       batch: command("a streaming batch next to Spark", "run bench/streaming/batch.ts"),
       state: command("a small batch with little and with much state", "run bench/streaming/state.ts"),
+      frames: command("streaming DataFrames next to typed operators and Spark", "run bench/streaming/frames.ts"),
       kafka: command("connections, recovery, CPU time and latency with Kafka", "run bench/streaming/kafka.ts"),
     }),
     ui: withParts({
@@ -214,10 +215,10 @@ export const COMMANDS = {
       "run test/sql/tpcds.ts",
     ),
     "streaming-model": generated(
-      "Compares 2,000 random streaming programs, with random limits, partitions, sinks and crashes, with their answers on arrays.",
+      "Compares 2,000 random streaming programs and 2,000 with DataFrames, with random limits, partitions, sinks and crashes, with their answers on arrays.",
       "vitest run test/streaming/model.test",
       2000,
-      6,
+      12,
     ),
     "streaming-kills": generated(
       "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. Needs Maven and Java 17.",

@@ -180,10 +180,18 @@ function start(records: Frame, { hasWatermark }: Chain): Frame {
     );
 }
 
+/** The first `transform` removes the event time. The second declares that the rows have an order, which `toTable` needs. */
+function withEnd(rows: DataStream<Row>, { end }: Streams): DataStream<Row> {
+  return rows
+    .transform((rdd) => rdd)
+    .union(end)
+    .transform((rdd) => rdd);
+}
+
 function chainOnStream(rows: DataStream<Row>, chain: Chain, others: Streams) {
   const table = staticTable(others.session, others);
   // A query's watermark is the earliest of all, so each of them needs END.
-  const input = chain.hasWatermark ? rows.transform((rdd) => rdd).union(others.end) : rows;
+  const input = chain.hasWatermark ? withEnd(rows, others) : rows;
   return input
     .map((row) => recordOf(row, chain))
     .toDF(others.session, RECORD)
@@ -230,7 +238,7 @@ function frameStep(chain: Chain): Step {
   return {
     stream(rows, others) {
       const after = chainOnStream(rows, chain, others).transform(withoutMeasures).toStream().map(withParsedKey);
-      return others.timed(after.union(others.end));
+      return others.timed(withEnd(after, others));
     },
     array: (rows, others) => chainOnArray(rows, chain, others),
     async dataFrame(rows, others) {
@@ -278,8 +286,8 @@ const fold = (name: keyof Measures, f: (a: bigint, b: bigint) => bigint) => (row
   return values.length === 0 ? null : values.reduce(f);
 };
 const sumOf = (name: keyof Measures) => fold(name, (a, b) => a + b);
-const minOf = (name: keyof Measures) => fold(name, (a, b) => (a < b ? a : b));
-const maxOf = (name: keyof Measures) => fold(name, (a, b) => (a > b ? a : b));
+const minOf = (name: keyof Measures) => fold(name, (a, b) => (a - b < 0n ? a : b));
+const maxOf = (name: keyof Measures) => fold(name, (a, b) => (a - b > 0n ? a : b));
 const whole = (sql: string) => `cast(round(${sql}) as bigint)`;
 
 /** Returns the sum of the squared differences of all pairs. Unlike a variance, it is an integer, so rounding cannot differ. */
