@@ -180,18 +180,10 @@ function start(records: Frame, { hasWatermark }: Chain): Frame {
     );
 }
 
-/** The first `transform` removes the event time. The second declares that the rows have an order, which `toTable` needs. */
-function withEnd(rows: DataStream<Row>, { end }: Streams): DataStream<Row> {
-  return rows
-    .transform((rdd) => rdd)
-    .union(end)
-    .transform((rdd) => rdd);
-}
-
 function chainOnStream(rows: DataStream<Row>, chain: Chain, others: Streams) {
   const table = staticTable(others.session, others);
   // A query's watermark is the earliest of all, so each of them needs END.
-  const input = chain.hasWatermark ? withEnd(rows, others) : rows;
+  const input = chain.hasWatermark ? others.withEnd(rows) : rows;
   return input
     .map((row) => recordOf(row, chain))
     .toDF(others.session, RECORD)
@@ -238,7 +230,7 @@ function frameStep(chain: Chain): Step {
   return {
     stream(rows, others) {
       const after = chainOnStream(rows, chain, others).transform(withoutMeasures).toStream().map(withParsedKey);
-      return others.timed(withEnd(after, others));
+      return others.timed(others.withEnd(after));
     },
     array: (rows, others) => chainOnArray(rows, chain, others),
     async dataFrame(rows, others) {

@@ -7,6 +7,7 @@ import { mkdirSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:f
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { beforeAll, expect } from "vitest";
+import type { RDD } from "volley";
 import { type DataFrame, SqlSession } from "volley/sql";
 import { type DataStream, fileSource, readStream, type Sink, type StreamingDataFrame } from "volley/streaming";
 import { itEachSeed } from "../kit/each-seed.ts";
@@ -76,7 +77,15 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
     const timed = (rows: DataStream<Row>) =>
       rows.withWatermark((row) => row.time, DELAY_MS).filter(({ id }) => id >= 0);
     let unblockCommits: (() => void) | undefined;
+    let inputOfBatch: RDD<Row> = context().emptyRDD();
+    // A union of two streams of one source would have no order, which toTable needs.
+    const withEnd = (rows: DataStream<Row>) =>
+      rows.transform(async (rdd) => {
+        const ends = await inputOfBatch.filter(({ id }) => id < 0).collect();
+        return ends.length === 0 ? rdd : rdd.union(context().parallelize(ends, 1));
+      });
     const start = read.rows.transform((rdd) => {
+      inputOfBatch = rdd;
       reach("computing");
       if (destination === "table") {
         // The sink of a named table cannot be wrapped, so the crash after it is a commit that fails.
@@ -91,7 +100,7 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
       session,
       fixed,
       timed,
-      end: start.filter(({ id }) => id < 0),
+      withEnd,
       changes: () => read.changes,
       right: () => timed(read.right),
     };

@@ -50,8 +50,8 @@ interface Others<T> {
 }
 export interface Streams extends Others<() => DataStream<Row>> {
   readonly context: VolleyContext;
-  /** Has only `END`, and no event time. */
-  readonly end: DataStream<Row>;
+  /** Adds `END` again to the batch whose input had it. The result has no event time. */
+  withEnd(rows: DataStream<Row>): DataStream<Row>;
   /** Declares the event time, and then removes `END`. */
   timed(rows: DataStream<Row>): DataStream<Row>;
 }
