@@ -187,7 +187,7 @@ function chainOnStream(rows: DataStream<Row>, chain: Chain, others: Streams) {
   return input
     .map((row) => recordOf(row, chain))
     .toDF(others.session, RECORD)
-    .transform((records) =>
+    .transform((records: Frame) =>
       chain.operators.reduce((frame, name) => OPERATORS[name]!.frame(frame, table), start(records, chain)),
     );
 }
