@@ -206,7 +206,10 @@ async function runSide(side: string, directory: string): Promise<void> {
     marks.driver.push(driverCpuSeconds());
   }
   await withSession(async (session, vc) => {
-    const outputs = SIDES[side]!(session, readStream(vc, fileSource(join(directory, "input"), { maxFilesPerTrigger: 1 })));
+    const outputs = SIDES[side]!(
+      session,
+      readStream(vc, fileSource(join(directory, "input"), { maxFilesPerTrigger: 1 })),
+    );
     for (const [index, name] of QUERIES.entries()) {
       await runQuery(outputs[name], name, join(directory, side), (batchId) => {
         if (batchId === 0) mark();
@@ -250,7 +253,8 @@ async function requireEqualResults(session: SqlSession, directory: string, other
     const onlyIn = (a: string, b: string) => session.sql(`${select(a)} except all ${select(b)}`).count();
     const differing = (await onlyIn("frames", other)) + (await onlyIn(other, "frames"));
     const count = await session.table("frames").count();
-    if (differing > 0 || count === 0) throw new Error(`${name}: ${differing} of ${count} rows differ on the side ${other}`);
+    if (differing > 0 || count === 0)
+      throw new Error(`${name}: ${differing} of ${count} rows differ on the side ${other}`);
     console.log(`${name}: the sides frames and ${other} stored the same ${count} rows`);
   }
 }
@@ -292,7 +296,9 @@ async function compare(directory: string): Promise<void> {
     })),
   );
   printFigures([
-    ...afterFirst(frames.driver).map((seconds, index) => driverFigure(QUERIES[index]!, seconds / frames.laterBatches[index]!)),
+    ...afterFirst(frames.driver).map((seconds, index) =>
+      driverFigure(QUERIES[index]!, seconds / frames.laterBatches[index]!),
+    ),
     ...Object.entries(others).flatMap(([side, marks]) => {
       const common = { unit: "times", goal: side === "typed" ? 1.5 : 1 };
       return [
@@ -338,7 +344,8 @@ async function measureMemory(directory: string): Promise<void> {
       const output = SIDES.frames!(session, readStream(vc, iterableSource(messages, { maxRowsPerTrigger })))[name];
       await runQuery(output, name, directory, async (batchId) => {
         if (batchId > 0) driverSeconds.push(driverCpuSeconds() - resumedAt);
-        if ((batchId + 1) % interval === 0) samples.push({ query: name, batches: batchId + 1, ...(await sampleMemory(vc)) });
+        if ((batchId + 1) % interval === 0)
+          samples.push({ query: name, batches: batchId + 1, ...(await sampleMemory(vc)) });
         resumedAt = driverCpuSeconds();
       });
       console.table(samples);

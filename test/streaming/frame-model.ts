@@ -92,7 +92,7 @@ function typed(records: Frame): Frame {
 
 /** Returns the SQL of what `String` makes of a value. */
 const text = (sql: string) => `coalesce(cast(${sql} as string), 'null')`;
-const texts = (sqls: readonly string[]) => `concat_ws(' ', ${sqls.map(text).join(", ")})`;
+const spaced = (sqls: readonly string[]) => `concat_ws(' ', ${sqls.map(text).join(", ")})`;
 
 const entries = ({ fixed }: Pick<Arrays, "fixed">) => fixed.filter(({ value }) => value !== null);
 
@@ -257,7 +257,7 @@ function frameEnding(chain: Chain, { frame, array, ...rest }: Finish): Ending {
 const ALL_ROWS: Finish = {
   modes: ["append"],
   isOrdered: true,
-  frame: (rows) => rows.selectExpr(`${text("key")} as key`, `${texts(["value", "big", "wide", "at"])} as value`),
+  frame: (rows) => rows.selectExpr(`${text("key")} as key`, `${spaced(["value", "big", "wide", "at"])} as value`),
   array: (rows, chain) =>
     rows.map((row) => {
       const { big, wide, micros } = measuresOf(row, chain);
@@ -356,8 +356,8 @@ function aggregation(grouping: Grouping, names: readonly string[], { hasWatermar
     modes: window !== undefined && hasWatermark ? ["append", "update", "complete"] : ["update", "complete"],
     frame: (rows) =>
       totals(rows).selectExpr(
-        `${texts([window === undefined ? "'all'" : "w.start", ...keys])} as key`,
-        `${texts(["ns", ...names.map((name) => AGGREGATES[name]!.exact?.(name) ?? name)])} as value`,
+        `${spaced([window === undefined ? "'all'" : "w.start", ...keys])} as key`,
+        `${spaced(["ns", ...names.map((name) => AGGREGATES[name]!.exact?.(name) ?? name)])} as value`,
       ),
     array: (rows, chain) =>
       groupsOf(rows, grouping, chain).map(([key, own]) => {
