@@ -16,7 +16,7 @@ import { instantAt, localTimeAt, parseInstant } from "./instants.js";
 import { DOUBLE_DIGITS, doubleAsDecimal } from "./numbers.js";
 import type { Operand } from "./operand.js";
 import { fromText, type OnError, parseFractional, parseInteger, withFractionAdvice } from "./parse-text.js";
-import { choose, eachItem } from "./templates.js";
+import { choose, eachItem, once } from "./templates.js";
 import { castText, scalarText } from "./value-text.js";
 
 const TYPE_NAMES: Readonly<Record<string, string>> = {
