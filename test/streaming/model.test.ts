@@ -43,11 +43,6 @@ const perInput = <T>(create: (input: Input) => T) =>
 const sortedByFields = (rows: readonly Row[]) =>
   sorted(rows.map(({ id, key, time, value, round }) => [id, key, time, value, round]));
 
-/** The first batch that has rows creates the table. */
-async function rowsOfTable(name: string): Promise<Output[]> {
-  return (await session.catalog.tableExists(name)) ? session.table<Output>(name).collect() : [];
-}
-
 /** Makes the next commit of a batch fail. Returns the function that undoes this. */
 function blockCommits(checkpointLocation: string): () => void {
   const commits = join(checkpointLocation, "commits");
@@ -161,7 +156,7 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
   }
   const arrange = ending.isOrdered && SINKS[program.sink]!.keepsOrder ? (output: Output[]) => output : sorted<Output>;
   const expected = contentsAfter([ending.array(rows, others)], effect);
-  const actual = destination === "table" ? await rowsOfTable(table) : await target.read();
+  const actual = destination === "table" ? await session.table<Output>(table).collect() : await target.read();
   expect(arrange(actual), JSON.stringify(program)).toEqual(arrange(expected));
   const ofDataFrame = await ending.dataFrame?.(rows, others);
   if (ofDataFrame !== undefined) expect(sorted(actual), JSON.stringify(program)).toEqual(sorted(ofDataFrame));
