@@ -292,6 +292,7 @@ async function compare(directory: string): Promise<void> {
       side,
       ...Object.fromEntries(afterFirst(marks.all).map((seconds, index) => [`${QUERIES[index]}, s`, rounded(seconds)])),
       "both after their first batch, s": rounded(warm(marks)),
+      "of those in the driver, s": rounded(afterFirst(marks.driver).reduce((a, b) => a + b)),
       "with start-up, s": rounded(total(marks)),
     })),
   );
