@@ -187,16 +187,16 @@ describe("input", () => {
     const [parquet, delta] = [join(newDirectory(), "files"), newDirectory()];
     await stored.write.parquet(parquet);
     await stored.write.delta(delta, { partitionBy: ["day", "part"] });
-    const texts = (df: F.DataFrame) =>
+    const strings = (df: F.DataFrame) =>
       df.dropDuplicates("id", "at").selectExpr("concat_ws('|', at, local, day, part) as text");
     for (const source of [fileSource(parquet, { format: "parquet" }), deltaSource(delta)]) {
       const sink = memorySink();
       const query = await readStream(vc, source)
         .toDF(session)
-        .transform(texts)
+        .transform(strings)
         .writeStream({ sink, trigger: AVAILABLE_NOW });
       await query.awaitTermination();
-      expect(sorted(allRows(sink))).toEqual(sorted(await texts(stored).collect()));
+      expect(sorted(allRows(sink))).toEqual(sorted(await strings(stored).collect()));
       // Functions on typed rows still get Dates.
       const typed = memorySink<F.Row>();
       await (await readStream(vc, source).writeStream({ sink: typed, trigger: AVAILABLE_NOW })).awaitTermination();
@@ -228,8 +228,8 @@ describe("input", () => {
       [{ value: Buffer.from("café") }, { value: Buffer.from("café", "latin1") }],
       "value binary",
     );
-    const texts = messages.selectExpr("try_cast(value as string) as text", "1 as `a b`");
-    expect(await texts.selectExpr("to_json(struct(*)) as value").collect()).toEqual([
+    const strings = messages.selectExpr("try_cast(value as string) as text", "1 as `a b`");
+    expect(await strings.selectExpr("to_json(struct(*)) as value").collect()).toEqual([
       { value: '{"text":"café","a b":1}' },
       { value: '{"a b":1}' },
     ]);
@@ -286,7 +286,7 @@ describe("state", () => {
         .select((c) => ({ id: c.id, key: every, copy: every, zero: F.expr`-0.0::double * (id % 2 - 0.5)` }))
         .dropDuplicates("key")
         .dropDuplicates("zero")
-        .select((c) => ({ id: c.id, texts: F.expr`[key::varchar, copy::varchar]` }));
+        .select((c) => ({ id: c.id, strings: F.expr`[key::varchar, copy::varchar]` }));
     const { rows } = await run(
       (df) => df.transform(f),
       {},
