@@ -32,7 +32,6 @@ const DIFFERENCES: readonly (readonly [string, RegExp, string | null])[] = [
   ["v date", /"\d{5,}"/, NO_V],
   ["v timestamp", /"(2024|2024-02| 2024-02-29 |2024-02-29 12|19000)"|\d{16}/, NO_V],
   ["v timestamp", /12:34Z/, withV('"2024-02-29T07:34:00.000-05:00"')],
-  ["v timestamp", /T24/, withV('"2024-03-01T00:00:00.000-05:00"')],
 ];
 /** Spark's FAILFAST reads single quotes, repeated fields and text after the value. Volley's refuses them. */
 const ONLY_PERMISSIVE = /^[^"]*'|: '|\\'|"a": 1, "a"|[\]}]( x|\n?\{"a": 2\}|,)$|1\}\}$/;

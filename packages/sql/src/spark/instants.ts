@@ -12,8 +12,9 @@ export function hasZone(text: string): string {
 }
 
 export function parseInstant(text: string): string {
-  // DuckDB would also take 01-02-03 for a day of the year 1.
-  return `CASE WHEN ltrim(${text}, ' ') NOT LIKE '____-%' THEN NULL WHEN ${hasZone(text)} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
+  // DuckDB would also take 01-02-03 for a day of the year 1, and the hour 24 for the next midnight.
+  const isInvalid = `ltrim(${text}, ' ') NOT LIKE '____-%' OR contains(${text}, ' 24:') OR contains(${text}, 'T24:')`;
+  return `CASE WHEN ${isInvalid} THEN NULL WHEN ${hasZone(text)} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
     ELSE ${instantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;
 }
 
