@@ -1,6 +1,8 @@
 /** Values that a function may not use on executors, and misuse of shared variables. */
 
+import { createWriteStream } from "node:fs";
 import { createServer } from "node:net";
+import { devNull } from "node:os";
 import { fileURLToPath } from "node:url";
 import { expect, it } from "vitest";
 import { Accumulator, Broadcast, LongAccumulator, VolleyContext } from "volley";
@@ -115,6 +117,17 @@ errorSuite("closures", FILE, (rejects) => {
         .range(0, 9)
         .filter(() => signal.aborted)
         .collect();
+    },
+  );
+  rejects(
+    "the WriteStream of a file in a function",
+    { code: "CLOSURE_CAPTURE", says: /`file`.*overwrite each other.*saveAsTextFile/s, points: "place" },
+    (vc) => {
+      const file = createWriteStream(devNull);
+      return vc
+        .range(0, 9)
+        .foreach((n) => void file.write(`${n}\n`))
+        .finally(() => file.end());
     },
   );
   rejects(

@@ -45,7 +45,10 @@ export interface SlotOptions {
 }
 
 /** The messages that a SlotThread does not handle itself. */
-export type SlotMessage = Exclude<FromSlot, { type: "call" | "stillPending" | "childProcess" | "output" }>;
+export type SlotMessage = Exclude<
+  FromSlot,
+  { type: "call" | "stillPending" | "childProcess" | "output" | "flushOutput" }
+>;
 
 export interface SlotEvents {
   message(slot: SlotThread, message: SlotMessage): void;
@@ -260,6 +263,7 @@ export class SlotThread {
   #receive(message: FromSlot): void {
     if (message.type === "call") return this.#serve(message.call, message.request);
     if (message.type === "output") return this.#relay(message.chunk);
+    if (message.type === "flushOutput") return this.#output?.flush();
     if (message.type === "childProcess") {
       if (message.isRunning) this.#childPids.add(message.pid);
       else this.#childPids.delete(message.pid);
@@ -315,6 +319,7 @@ export class SlotThread {
     if (this.#ended) return;
     this.#ended = true;
     this.#replyPort.close();
+    this.#output?.flush();
     for (const pid of this.#childPids) killProcess(pid);
     releaseExecutionMemory(this.#control, this.#memory);
     const silent = new VolleyError("SLOT_LOST", `a worker thread ended with status ${code}`);

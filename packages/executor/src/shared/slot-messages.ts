@@ -181,6 +181,8 @@ export type FromSlot =
   | { readonly type: "printed"; readonly text: string }
   /** On a local master, whole lines for the driver's stdout or stderr. See `CONTROL.unwrittenBytes`. */
   | { readonly type: "output"; readonly chunk: OutputChunk }
+  /** The slot blocks until its output has been written. */
+  | { readonly type: "flushOutput" }
   | { readonly type: "profiled"; readonly stageId: number; readonly nodes: readonly CallNode[] }
   /** A cached partition's file cannot be read. No reply is sent. */
   | { readonly type: "lostBlock"; readonly name: string }

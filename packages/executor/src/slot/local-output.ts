@@ -66,6 +66,7 @@ export class LocalOutput {
     for (;;) {
       const unwritten = load(this.#control, CONTROL.unwrittenBytes);
       if (unwritten <= bytesLeft) return;
+      this.#post({ type: "flushOutput" });
       wait(this.#control, CONTROL.unwrittenBytes, unwritten);
     }
   }

@@ -102,6 +102,10 @@ const HINTS = new Map([
   ["Hash", RECREATE_HASH],
   ["Hmac", RECREATE_HASH],
   ["IncomingMessage", "Assign the values that the function needs to variables outside it, and use those."],
+  [
+    "WriteStream",
+    "Slots that open one file overwrite each other's rows. Return the rows, and save them, as with saveAsTextFile, or write them in a loop over toLocalIterator().",
+  ],
   ["StringDecoder", "End it first (`decoder.end()`): it holds part of a character."],
   [
     "AsyncLocalStorage",
