@@ -208,6 +208,10 @@ describe("input", () => {
     const read = (at: unknown) => session.createDataFrame([{ at }], "at timestamp").collect();
     expect(await read("2024-01-01T05:31:00+05:30")).toEqual([{ at: minute(1) }]);
     expect((await errorOf(read("2024-01-01 05:31:00"))).message).toMatch(/varchar, and cast/);
+    for (const type of ["date", "timestamp_ntz"]) {
+      const shifted = session.createDataFrame([["2024-01-02T23:00:00-05:00"]], `at ${type}`);
+      expect((await errorOf(shifted.collect())).code).toBe("INVALID_DATA");
+    }
     expect((await errorOf(read(1704067200000))).message).toMatch(/new Date/);
   });
 
@@ -420,6 +424,15 @@ describe("sinks", () => {
     addFile(files, "1.json", [JSON.stringify({ at: minute(1) })]);
     expect(await start("append")).toEqual([{ at: minute(1), count: 1 }]);
     expect((await errorOf(start("complete"))).code).toBe("CHECKPOINT_MISMATCH");
+  });
+
+  it("writes the totals of an earlier DataFrame to a table", async () => {
+    const source = memorySource<Trade>();
+    const totals = trades(source).agg(() => ({ n: F.count() }));
+    const again = totals.toStream().toDF(session, "n long");
+    await using query = await again.writeStream({ table: "again", outputMode: "complete" });
+    await feed(query, source, ...BATCHES.slice(0, 2));
+    expect(await session.table("again").collect()).toEqual([{ n: 7 }]);
   });
 
   it("other sinks get the values of collect", async () => {

@@ -18,7 +18,7 @@ import type { Duration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
 import { stateless, stepNodes } from "./frames/step-nodes.js";
 import { typeOfStream } from "./frames/type-of-stream.js";
-import type { StreamNode } from "./query/stream-plan.js";
+import { type StreamNode, withExpandedFrames } from "./query/stream-plan.js";
 import { checkQuery, type StreamingQuery } from "./query/streaming-query.js";
 import { parseWatermarkOptions, type WatermarkOptions, type WatermarkSettings } from "./query/watermark-options.js";
 import { parseWriteOptions, type WriteStreamOptions } from "./query/write-options.js";
@@ -188,7 +188,8 @@ function defineFrameClass() {
       const settings = { ...options, sink: sink as Sink<unknown> };
       if (path !== undefined) {
         // As in Spark, the table exists before it has rows. A query that cannot start creates none.
-        checkQuery(origin.context, output, parseWriteOptions(settings));
+        const parsed = parseWriteOptions(settings);
+        checkQuery(origin.context, await withExpandedFrames(output, parsed), parsed);
         await site.attribute(() => frameOfBatch(origin.context.emptyRDD()).write.delta(path, { mode: "ignore" }));
       }
       return site.attribute(() => stream.writeStream(settings));

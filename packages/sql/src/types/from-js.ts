@@ -23,6 +23,8 @@ import { childType, integerBits, isInteger, isTimestamp, isUnsigned, type SqlTyp
 import { MS_PER_DAY } from "./to-js.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
+const HAS_OFFSET = /:[\d.]+[+-]/;
+
 /** Returns a value of the transfer type (see `transferType`). `undefined` becomes NULL. */
 export type FromJs = (value: unknown) => DuckDBValue;
 
@@ -39,7 +41,7 @@ export function fromJs(type: SqlType, label: string, declared?: ValueType): From
 }
 
 function dateOf(value: unknown): Date | undefined {
-  if (typeof value === "string") return parseIsoDate(value);
+  if (typeof value === "string") return HAS_OFFSET.test(value) ? undefined : parseIsoDate(value);
   return isValidDate(value) ? value : undefined;
 }
 
@@ -49,10 +51,12 @@ function hintFor(value: unknown, type: SqlType): string {
   return isUnicode(value) ? ". To parse text, give it the type varchar, and cast that" : ", which has a lone surrogate";
 }
 
-/** Returns the microseconds of a Date or of ISO 8601 text. An instant needs a zone, because SQL would use the session's. */
-function microsecondsOf(value: unknown, needsZone: boolean, label: string): bigint | undefined {
+/** Returns the microseconds of a Date or of ISO 8601 text. */
+function microsecondsOf(value: unknown, isInstant: boolean, label: string): bigint | undefined {
   if (isValidDate(value)) return BigInt(value.getTime()) * 1000n;
-  if (typeof value !== "string" || (needsZone && !/:[\d.]+[Z+-]/.test(value))) return undefined;
+  if (typeof value !== "string") return undefined;
+  // SQL would read an instant without a zone in the session's, and would ignore the offset of a local time.
+  if (isInstant ? !HAS_OFFSET.test(value) && !value.endsWith("Z") : HAS_OFFSET.test(value)) return undefined;
   const nanoseconds = ticksOfTime(value, 1n);
   if (nanoseconds === undefined) return undefined;
   const rest = ((nanoseconds % 1000n) + 1000n) % 1000n;
