@@ -148,12 +148,7 @@ export {
 export { GroupedData, PivotedData } from "./api/grouped-data.js";
 export { Identifier, identifier } from "./api/identifier.js";
 /** @internal For `volley/streaming`. */
-export {
-  IncrementalDataFrame,
-  type IncrementalStep,
-  type StreamInput,
-  type StreamOutput,
-} from "./api/incremental-data-frame.js";
+export type { IncrementalStep, StreamInput } from "./api/incremental-data-frame.js";
 export {
   type Assignments,
   type ClauseOptions,

@@ -7,10 +7,9 @@ import {
   type ColumnName,
   DataFrame,
   type FrameKind,
-  IncrementalDataFrame,
   type Row,
   type RowWith,
-  type SqlSession,
+  SqlSession,
   type StreamInput,
 } from "volley/sql";
 import { invalidArgument, requireOneOf } from "./core/arguments.js";
@@ -121,13 +120,16 @@ let FrameClass: ReturnType<typeof defineFrameClass> | undefined;
 export function streamingFrame(origin: Origin, session: SqlSession, schema: unknown): unknown {
   const site = new CallSite("toDF");
   const { context, node } = origin;
-  const input = IncrementalDataFrame.input(context, session, schema, () => typeOfStream(context, node, site));
+  const input = SqlSession.incrementalDataFrame().input(context, session, schema, () =>
+    typeOfStream(context, node, site),
+  );
   FrameClass ??= defineFrameClass();
   return new FrameClass({ origin, input, watermark: undefined }, input.node);
 }
 
 /** The class is defined on first use, because naming its base class loads `volley/sql`, which most streams do not need. */
 function defineFrameClass() {
+  const IncrementalDataFrame = SqlSession.incrementalDataFrame();
   class StreamingFrame extends IncrementalDataFrame<StreamKind, Row, unknown> {
     readonly #parts: FrameParts;
 
@@ -209,7 +211,7 @@ function defineFrameClass() {
 }
 
 function noLateRowSink(): VolleyError {
-  return IncrementalDataFrame.refusal(
+  return SqlSession.incrementalDataFrame().refusal(
     "lateRowSink",
     "numRowsDroppedByWatermark in the progress counts late rows. Only the watermark and the stateful operators of a typed stream can keep them",
   );

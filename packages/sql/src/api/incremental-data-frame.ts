@@ -27,6 +27,7 @@ import { nameParts } from "./table-names.js";
 /** The form of the rows that the last step yields: objects, or what `frameOfBatch` takes. */
 export type StreamOutput = { readonly bigints: boolean; readonly keepsDigits: boolean } | "dataFrames";
 
+/** @internal One query that is applied to each batch, and the state that follows it. */
 export interface IncrementalStep {
   readonly hasWatermark: boolean;
   /** A zod schema may ask for Dates. */
@@ -40,7 +41,7 @@ export interface IncrementalPlan {
   frameOfBatch(rows: RDD<unknown>): DataFrame;
 }
 
-/** The arguments of `toDF`, once they are checked. */
+/** @internal The arguments of `toDF`, once they are checked. */
 export interface StreamInput {
   readonly session: SessionState;
   readonly schema: GivenSchema | undefined;

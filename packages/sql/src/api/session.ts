@@ -10,6 +10,7 @@ import { givenSchema, invalidArgument, namesInSchema, requireNames, templatePart
 import { Catalog } from "./catalog.js";
 import type { Column } from "./column.js";
 import { DataFrame } from "./data-frame.js";
+import { IncrementalDataFrame } from "./incremental-data-frame.js";
 import { inspectionNode } from "./inspections.js";
 import { DataFrameReader } from "./reader.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
@@ -104,6 +105,11 @@ export class SqlSession {
     this.catalog = new Catalog(state);
     withArgumentCheck(this.udf);
     sessionToState.set(this, state);
+  }
+
+  /** @internal Returns the base class of the DataFrames of `volley/streaming`. */
+  static incrementalDataFrame(): typeof IncrementalDataFrame {
+    return IncrementalDataFrame;
   }
 
   /** @internal Splits a script for the command `volley sql`. `isQuery` throws for an invalid statement. */
