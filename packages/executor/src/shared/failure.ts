@@ -51,7 +51,8 @@ function standInFor(original: SerializedError): Error {
   return error;
 }
 
-function serializeError(error: unknown, depth = 0): SerializedError {
+/** Copies an error with its causes into plain data. A getter or a proxy of the user that throws does not fail this. */
+export function serializeError(error: unknown, depth = 0): SerializedError {
   const original = standInToOriginal.get(error as object);
   if (original !== undefined && depth === 0) return original;
   const from = (typeof error === "object" && error !== null ? error : {}) as Record<string, unknown>;

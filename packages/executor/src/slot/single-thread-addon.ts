@@ -1,15 +1,14 @@
-import { types } from "node:util";
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { type SerializedError, VolleyError } from "@volley/engine/lib/errors.js";
+import { serializeError } from "../shared/failure.js";
 
-/** Packages wrap the errors of their loaders, and so does Volley. */
-const CAUSES_MAX = 8;
 /** Node reports the second thread that loads an addon which is not context-aware with this text, and no code of its own. */
 const NOT_REGISTERED = /Module did not self-register(?:: '(.*)')?/;
 
 /** Returns the error to report if `thrown` was caused by a native addon that another thread has loaded already. */
 export function singleThreadAddonError(thrown: unknown): VolleyError | undefined {
-  let error = thrown;
-  for (let depth = 0; depth < CAUSES_MAX && types.isNativeError(error); depth++) {
+  // Packages wrap the errors of their loaders, and so does Volley.
+  let error: SerializedError | undefined = serializeError(thrown);
+  while (error !== undefined) {
     const match = NOT_REGISTERED.exec(error.message);
     if (match !== null) {
       return new VolleyError(
