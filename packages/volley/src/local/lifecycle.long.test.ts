@@ -243,11 +243,11 @@ console.log("forgets stop()");`,
     });
   });
 
-  it("sees what its functions print on stderr, its own output stays clean", async () => {
+  it("has what its functions print on its own stdout", async () => {
     const ended = await run(
       `${START}await vc.parallelize(["from a task"]).foreach((text) => console.log(text)); await vc.stop();`,
     );
-    expect(ended).toMatchObject({ code: 0, out: "" });
-    expect(ended.err).toContain("from a task");
+    expect(ended).toMatchObject({ code: 0, out: "from a task\n" });
+    expect(ended.err).not.toContain("from a task");
   });
 });
