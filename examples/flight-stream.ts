@@ -140,7 +140,9 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const root = mkdtempSync(join(tmpdir(), "flight-stream-"));
   const inbox = join(root, "inbox");
   mkdirSync(inbox);
-  const vc = await VolleyContext.create({ appName: "Flight stream", progress: false });
+  // Late messages are expected here, so dropping them is no error, also under VOLLEY_WARNINGS=strict.
+  const warnings = { LATE_ROWS_DROPPED: "warn" } as const;
+  const vc = await VolleyContext.create({ appName: "Flight stream", progress: false, warnings });
   const session = await F.SqlSession.create(vc, { warehouse: join(root, "warehouse") });
   const messages = topic === undefined ? readStream(vc, fileSource(inbox)) : readTopic(vc, topic);
   const queries = await startQueries(session, messages, join(root, "checkpoints"));

@@ -128,7 +128,7 @@ export const QUERIES: readonly (readonly [sql: string, traced: "" | "a" | "b" | 
     "",
     "a recursive query",
   ],
-  ["select s as key, seq from a where s collate nocase = 'x'", "", "a collation$"],
+  ["select s as key, seq from a where s collate nocase = 'x'", "", "a collation \\[RESULTS_NOT_REUSED]"],
 ];
 
 /** Operators that keep a key, around a query. */

@@ -125,7 +125,7 @@ describe history seen_view
 select * from revised version as of 1 order by n
 select seen.revised.n from seen.revised for system_version as of '0'
 select x.n, y.n as m from revised version as of 0 x join revised version as of 2 as y on x.n < y.n
-select n from revised version as of 1 except select spark_catalog.seen.revised.n + 1 from spark_catalog.seen.revised version as of 2
+select n from revised version as of 1 except select spark_catalog.seen.revised.n + 1 from spark_catalog.seen.revised version as of 2 order by n
 select * from revised version as of 9
 select * from seen_view version as of 0
 select * from revised timestamp as of '2001-01-01'
