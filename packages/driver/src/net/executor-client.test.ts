@@ -59,6 +59,15 @@ describe("calls to an executor", () => {
     expect(seen).toBe(2);
   });
 
+  it("are repeated once if the executor has stopped waiting for the request", async () => {
+    const client = await clientOf((_, response, count) => {
+      if (count === 1) response.end(accepted);
+      else response.writeHead(408).end();
+    });
+    expect((await client.launch(launch, [])).reply.accepted).toBe(true);
+    await expect(client.launch(launch, [])).rejects.toThrow("status 408");
+  });
+
   it("are not retried indefinitely", async () => {
     let seen = 0;
     const client = await clientOf((request) => {

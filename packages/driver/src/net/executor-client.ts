@@ -143,6 +143,14 @@ export class ExecutorClient {
   }
 
   async #request(options: Dispatcher.RequestOptions): Promise<Dispatcher.ResponseData> {
+    const response = await this.#send(options);
+    if (response.statusCode !== 408) return response;
+    // The script blocked the event loop after the connection had opened, and the executor stopped waiting for the request.
+    await response.body.dump();
+    return this.#send(options);
+  }
+
+  async #send(options: Dispatcher.RequestOptions): Promise<Dispatcher.ResponseData> {
     try {
       return await this.#pool.request(options);
     } catch (error) {
