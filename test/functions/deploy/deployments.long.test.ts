@@ -204,8 +204,11 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
   expectClearErrors(await get("mistakes"), /vc\.setup/);
   expect(await get("totals")).toBe("[19.99,5.01]");
   expect(await get("report")).toBe('[{"total":"25.00"}]');
-  expect(await get("errors")).toBe("works");
-  expect(output.stderr).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
+  // Without a setup, Node 20 refuses the job, and Node 26 runs it with a warning. Both must name the remedy.
+  const withoutSetup = await get("errors");
+  expect(withoutSetup).toMatch(/^(works$|CLOSURE_CAPTURE: )/);
+  const advice = withoutSetup === "works" ? output.stderr : withoutSetup;
+  expect(advice).toMatch(/@sentry\/node.*vc\.setup\(\(\) => import\("\.\/instrument\.js"\)\)/);
   expect(reports).toContain('"value":"with setup"');
   const traced = new Set(reports.match(/(?<="transaction":")[^"]*/g));
   expect(traced).toContain("GET /valid");
