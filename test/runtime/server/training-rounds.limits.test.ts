@@ -7,6 +7,7 @@ import { liveBytes } from "../../kit/live-bytes.ts";
 import { plainRounds, type Variant, volleyRounds } from "../../rdd/tasks/training-rounds.ts";
 
 const ROUNDS = 300;
+const SAMPLE_ROUNDS = 20;
 const WEIGHTS = 50_000;
 /** A quarter of what the broadcasts of the rounds between the two samples take. */
 const GROWTH_BYTES_MAX = (100 * WEIGHTS * 8) / 4;
@@ -21,12 +22,14 @@ it.each<[string, Variant]>([
   async function afterRound(rows: RDD<unknown>, round: number): Promise<void> {
     if (!rows.isCheckpointed) await evictCached(vc, [rows], (partition) => partition === round % 4);
     if (round === 50) await killExecutor(vc);
-    if (round !== ROUNDS - 101 && round !== ROUNDS - 1) return;
+    // Each sample collects garbage. Without regular samples, resident memory varies by more than a leak would add.
+    if (round % SAMPLE_ROUNDS !== SAMPLE_ROUNDS - 1) return;
     const driver = await liveBytes();
     const resident = vc.range(0, 8, 1, 8).mapAsync(() => liveBytes().then(() => process.memoryUsage.rss()));
     const ids = Array.from({ length: rows.id + 1 }, (_, id) => id);
     const rdds = ids.filter((id) => vc.driver.cachedBlocks(id).length > 0).length;
-    samples.push({ driver, executor: await resident.max(), rdds });
+    const executor = await resident.max();
+    if (round === ROUNDS - 101 || round === ROUNDS - 1) samples.push({ driver, executor, rdds });
   }
   expect(await volleyRounds(vc, ROUNDS, { ...variant, weights: WEIGHTS, afterRound })).toEqual(plainRounds(ROUNDS));
   const [middle, end] = samples as [(typeof samples)[0], (typeof samples)[0]];
