@@ -5,7 +5,7 @@ import { encodeFrames } from "@volley/engine/wire/frames.js";
 import { CRC_HEADER } from "@volley/engine/wire/limits.js";
 import type { LaunchRequest } from "@volley/engine/wire/messages.js";
 import { afterEach, describe, expect, it } from "vitest";
-import { ExecutorClient } from "./executor-client.js";
+import { ExecutorClient, ExecutorExitedMidCall } from "./executor-client.js";
 
 const open: { server: Server; client: ExecutorClient }[] = [];
 afterEach(async () => {
@@ -48,7 +48,7 @@ const framed = (json: string) => Buffer.concat(encodeFrames(json, []));
 const accepted = framed(JSON.stringify({ executorId: "0", accepted: true }));
 
 describe("calls to an executor", () => {
-  it("are retried once after a socket reset", async () => {
+  it("are retried after a socket reset", async () => {
     let seen = 0;
     const client = await clientOf((request, response, count) => {
       seen++;
@@ -74,11 +74,18 @@ describe("calls to an executor", () => {
       seen++;
       request.socket.destroy();
     });
-    await expect(client.launch(launch, [])).rejects.toMatchObject({
-      code: "EXECUTOR_LOST",
-      details: { executorId: "0" },
+    const error = await client.launch(launch, []).catch((reason: unknown) => reason);
+    expect(error).toMatchObject({ code: "EXECUTOR_LOST", details: { executorId: "0" } });
+    expect(error).not.toBeInstanceOf(ExecutorExitedMidCall);
+    expect(seen).toBe(7);
+  });
+
+  it.each([1, 2, 6])("report an exit if the port closes after %i resets", async (resets) => {
+    const client = await clientOf((request, _response, count) => {
+      if (count + 1 === resets) open[0]?.server.close();
+      request.socket.destroy();
     });
-    expect(seen).toBe(2);
+    await expect(client.launch(launch, [])).rejects.toBeInstanceOf(ExecutorExitedMidCall);
   });
 
   it("send the secret and an exact content type", async () => {
@@ -124,7 +131,9 @@ describe("calls to an executor", () => {
     const client = await clientOf(() => {});
     const { server } = open[0] as { server: Server };
     await new Promise((resolve) => server.close(resolve));
-    await expect(client.stop({ epoch: 1, reason: "x" })).rejects.toMatchObject({ code: "EXECUTOR_LOST" });
+    const error = await client.stop({ epoch: 1, reason: "x" }).catch((reason: unknown) => reason);
+    expect(error).toMatchObject({ code: "EXECUTOR_LOST" });
+    expect(error).not.toBeInstanceOf(ExecutorExitedMidCall);
   });
 });
 

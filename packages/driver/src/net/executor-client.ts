@@ -1,6 +1,6 @@
 /**
  * The driver's HTTP client for one executor. All calls are idempotent (duplicates are detected by epoch and seq), so a
- * call whose socket was reset is retried once on a new socket. Executors respond immediately, so a call without a
+ * call whose socket was reset is retried on another socket. Executors respond immediately, so a call without a
  * response after HEADERS_TIMEOUT_MS has failed.
  */
 import { crc32 } from "node:zlib";
@@ -33,6 +33,11 @@ const CONNECT_TIMEOUT_MS = 5_000;
 const KEEP_ALIVE_MS = 30_000;
 /** One connection for control messages, which are sent sequentially, and the rest for fetching results. */
 const CONNECTIONS_MAX = 5;
+/**
+ * A process that exits closes its sockets one by one. Each pooled connection can be reset, and then one more that its
+ * listening socket has accepted meanwhile. Only the retry after those is sure to be refused, which shows the exit.
+ */
+const RESET_RETRIES_MAX = CONNECTIONS_MAX + 1;
 
 export class ExecutorClient {
   readonly address: ExecutorAddress;
@@ -151,16 +156,14 @@ export class ExecutorClient {
   }
 
   async #send(options: Dispatcher.RequestOptions): Promise<Dispatcher.ResponseData> {
-    try {
-      return await this.#pool.request(options);
-    } catch (error) {
-      if (!isReset(error)) throw this.#lost(error);
-    }
-    try {
-      return await this.#pool.request(options);
-    } catch (error) {
-      if ((error as { code?: string }).code !== "ECONNREFUSED") throw this.#lost(error);
-      throw new ExecutorExitedMidCall(this.address, error);
+    for (let resets = 0; ; resets++) {
+      try {
+        return await this.#pool.request(options);
+      } catch (error) {
+        const isRefused = (error as { code?: string }).code === "ECONNREFUSED";
+        if (isRefused && resets > 0) throw new ExecutorExitedMidCall(this.address, error);
+        if (!isReset(error) || resets === RESET_RETRIES_MAX) throw this.#lost(error);
+      }
     }
   }
 
@@ -196,7 +199,7 @@ export class ExecutorClient {
 }
 
 /**
- * The connection was reset during a call and the retry was refused. The requested work may have started and crashed the
+ * The connection was reset during a call and a retry was refused. The requested work may have started and crashed the
  * process.
  */
 export class ExecutorExitedMidCall extends VolleyError {
