@@ -1,3 +1,4 @@
+import { Session } from "node:inspector/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -21,4 +22,20 @@ export async function liveBytes(): Promise<number> {
   }
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return heapUsed + arrayBuffers;
+}
+
+/**
+ * Returns the resident bytes of a task's executor after garbage collection. The executor's main thread collects too,
+ * because it still references the shared memory of removed blocks, and collects by itself only when memory is short.
+ */
+export async function residentBytesAfterCollection(): Promise<number> {
+  await liveBytes();
+  const session = new Session();
+  session.connectToMainThread();
+  try {
+    await session.post("HeapProfiler.collectGarbage");
+  } finally {
+    session.disconnect();
+  }
+  return process.memoryUsage.rss();
 }

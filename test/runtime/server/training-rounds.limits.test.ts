@@ -3,7 +3,7 @@
 import { expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { evictCached, killExecutor } from "../../kit/disturb.ts";
-import { liveBytes } from "../../kit/live-bytes.ts";
+import { liveBytes, residentBytesAfterCollection } from "../../kit/live-bytes.ts";
 import { plainRounds, type Variant, volleyRounds } from "../../rdd/tasks/training-rounds.ts";
 
 const ROUNDS = 300;
@@ -25,7 +25,7 @@ it.each<[string, Variant]>([
     // Each sample collects garbage. Without regular samples, resident memory varies by more than a leak would add.
     if (round % SAMPLE_ROUNDS !== SAMPLE_ROUNDS - 1) return;
     const driver = await liveBytes();
-    const resident = vc.range(0, 8, 1, 8).mapAsync(() => liveBytes().then(() => process.memoryUsage.rss()));
+    const resident = vc.range(0, 8, 1, 8).mapAsync(() => residentBytesAfterCollection());
     const ids = Array.from({ length: rows.id + 1 }, (_, id) => id);
     const rdds = ids.filter((id) => vc.driver.cachedBlocks(id).length > 0).length;
     const executor = await resident.max();
