@@ -30,6 +30,7 @@ const FAST = [
   "test/libraries/mapreduce/hadoop.test.ts",
   "test/runtime/memory/spill.test.ts",
   "test/libraries/ml/pipeline.test.ts",
+  "test/operations/default-errors/*.test.ts",
   "test/operations/monitoring.test.ts",
   "test/rdd/oracle/operators.test.ts",
   "test/package/bundles.test.ts",

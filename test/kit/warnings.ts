@@ -40,3 +40,12 @@ export function warningsOf(vc: VolleyContext): string[] {
   onTestFinished(() => vc.removeListener(listener));
   return warnings;
 }
+
+/**
+ * Expects an action to fail with a default error whose message shows each of the remedies. The test should then run those
+ * remedies, and compare their answer.
+ */
+export async function expectRefusal(code: WarningCode, action: Promise<unknown>, ...remedies: string[]): Promise<void> {
+  await expect(action).rejects.toMatchObject({ code, details: { warning: code } });
+  for (const remedy of remedies) await expect(action).rejects.toThrow(remedy);
+}

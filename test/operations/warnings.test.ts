@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isDefaultError } from "@volley/engine/lib/warning-codes.js";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type RDD, VolleyContext, type WarningCode } from "volley";
 import { warnOnce } from "volley/internal";
@@ -16,13 +17,14 @@ vi.setConfig({ testTimeout: 120_000 });
 const newPath = () => join(temporaryDirectory(), "output");
 
 async function failsEachTime(warning: WarningCode, action: () => Promise<unknown>): Promise<void> {
+  const code = isDefaultError(warning) ? warning : "WARNING_AS_ERROR";
   for (let round = 0; round < 3; round++)
-    await expect(action().then(() => round)).rejects.toMatchObject({ code: "WARNING_AS_ERROR", details: { warning } });
+    await expect(action().then(() => round)).rejects.toMatchObject({ code, details: { warning } });
 }
 
 /** Only the last partition causes a warning. */
 function letters(vc: VolleyContext): RDD<string> {
-  return vc.parallelize(["a", "bc"], 2).flatMap((text): Iterable<string> => text.trim());
+  return vc.parallelize(["a", "bc"], 2).flatMap((text): Iterable<string> => (text.length > 1 ? text : [text]));
 }
 
 describe.each(MASTERS)("the strict context of volley/testing on %s", (master) => {
@@ -45,7 +47,7 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
     for (let round = 0; round < 5; round++) {
       const rows = shared.vc
         .parallelize(strings, strings.length)
-        .flatMap((text): Iterable<string> => text.trim())
+        .flatMap((text): Iterable<string> => (text.length > 1 ? text : [text]))
         .cache();
       await rows.first();
       await failsEachTime("STRING_FLATTENED", () => rows.collect());
@@ -170,7 +172,7 @@ it("ignores, prints or throws a warning by its code", async () => {
   await using vc = await VolleyContext.create({
     master: "local[1]",
     logLevel: "warn",
-    warnings: { LIBRARY_RESULT: "ignore", CALLS_FAILED: "error" },
+    warnings: { LIBRARY_RESULT: "ignore", CALLS_FAILED: "error", STRING_FLATTENED: "warn" },
   });
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());

@@ -12,6 +12,7 @@ export { adviseMinPartitions } from "@volley/engine/compiler/operator-facts.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
+export { isConditionError } from "@volley/engine/lib/warning-codes.js";
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";

@@ -415,7 +415,7 @@ export const OPTIONS = {
     }),
     undefined,
     "VOLLEY_WARNINGS",
-    'Maps codes of warnings, which are experimental, to `"ignore"`, `"warn"` or `"error"`. `"strict"` makes an error of each warning that the answer may be wrong. An error fails the action before it commits output.',
+    'Maps codes of warnings, which are experimental, to `"ignore"`, `"warn"` or `"error"`. `"warn"` also lowers an error for a wrong answer, after a false alarm. `"strict"` makes an error of each loss that the program asked for, such as a late row. An error fails the action before it commits output.',
   ),
 } as const satisfies Record<string, OptionRow<z.ZodType, unknown>>;
 

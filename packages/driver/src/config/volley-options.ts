@@ -114,6 +114,6 @@ export interface VolleyOptions {
   readonly progress?: boolean | undefined;
   /** The minimum level of the log messages that Volley writes to stderr. `volley submit` defaults to `info` if stderr is not a terminal. Default: `"warn"`. */
   readonly logLevel?: "silent" | "error" | "warn" | "info" | "debug" | undefined;
-  /** Maps codes of warnings, which are experimental, to `"ignore"`, `"warn"` or `"error"`. `"strict"` makes an error of each warning that the answer may be wrong. An error fails the action before it commits output. @experimental */
+  /** Maps codes of warnings, which are experimental, to `"ignore"`, `"warn"` or `"error"`. `"warn"` also lowers an error for a wrong answer, after a false alarm. `"strict"` makes an error of each loss that the program asked for, such as a late row. An error fails the action before it commits output. @experimental */
   readonly warnings?: "strict" | Partial<Record<WarningCode, "ignore" | "warn" | "error">> | undefined;
 }

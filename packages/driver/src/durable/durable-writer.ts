@@ -1,6 +1,6 @@
 /** Runs the job of `durable`, and stores its partitions and their bad records in one directory. */
 
-import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isConditionError } from "@volley/engine/lib/warning-codes.js";
 import { saveDurableObjects } from "@volley/engine/operators/actions/save-objects.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import { mapBounded } from "@volley/storage/bounded-concurrency.js";
@@ -84,7 +84,7 @@ export class DurableWriter {
     if (failure === undefined) return;
     await this.cleanUp(directory.closeJob());
     // Some warnings are known only when the job ends, and a rerun that reused its rows would not find them again.
-    if (VolleyError.is(failure, "WARNING_AS_ERROR")) await directory.withdraw(new Set(partitions));
+    if (isConditionError(failure)) await directory.withdraw(new Set(partitions));
     throw failure;
   }
 

@@ -14,6 +14,7 @@ import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { optionsToCallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isConditionError } from "@volley/engine/lib/warning-codes.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
@@ -106,7 +107,7 @@ export class JobRunner {
       outcome = success;
       return value;
     } catch (error) {
-      if (VolleyError.is(error, "WARNING_AS_ERROR")) outcome = "rejected";
+      if (isConditionError(error)) outcome = "rejected";
       throw error;
     } finally {
       this.#inProgress.delete(call);

@@ -1,5 +1,4 @@
-import { VolleyError } from "@volley/engine/lib/errors.js";
-import { WARNINGS, type WarningCode, withCode } from "@volley/engine/lib/warning-codes.js";
+import { conditionError, isDefaultError, WARNINGS, type WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { EventLog } from "./event-log.js";
 
 /** Tasks choose the text of their warnings, so the number that is remembered needs a limit. */
@@ -8,7 +7,7 @@ const WARNINGS_MAX = 10_000;
 type Treatment = "ignore" | "warn" | "error";
 export type WarningsOption = "strict" | Partial<Record<WarningCode, Treatment>>;
 
-/** Applies the option `warnings`: a warning is logged, ignored, or thrown as WARNING_AS_ERROR. */
+/** Applies the option `warnings`: a condition is logged, ignored or thrown. */
 export class Warnings {
   readonly #log: EventLog;
   readonly #option: WarningsOption;
@@ -20,8 +19,9 @@ export class Warnings {
   }
 
   treatmentOf(code: WarningCode): Treatment {
-    if (this.#option !== "strict") return this.#option[code] ?? "warn";
-    return WARNINGS[code].kind === "answer" ? "error" : "warn";
+    const byDefault = isDefaultError(code) ? "error" : "warn";
+    if (this.#option !== "strict") return this.#option[code] ?? byDefault;
+    return WARNINGS[code].kind === "loss" ? "error" : byDefault;
   }
 
   /** Logs a warning once per subject, but throws every time. A costly message can be a function. */
@@ -38,8 +38,7 @@ export class Warnings {
 
   /** Reports a warning about an event, which is true again each time. */
   always(code: WarningCode, message: string): void {
-    if (this.#throws(code))
-      throw new VolleyError("WARNING_AS_ERROR", withCode(code, message), { details: { warning: code } });
+    if (this.#throws(code)) throw conditionError(code, message);
     const level = this.treatmentOf(code);
     if (level !== "ignore") this.#log.append({ kind: "log", level, code, message });
   }

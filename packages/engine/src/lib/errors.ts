@@ -2,11 +2,12 @@
  * The table of all error codes. Code must compare error codes, never messages.
  *
  * `blame` identifies the source of the error, and `retry` is whether the scheduler may retry the task. `docs/guide/ERRORS.md`
- * is generated from this table. When adding a row, also add a test that triggers the error.
+ * is generated from this table and from the errors in warning-codes.ts. When adding a row, also add a test that triggers the error.
  */
 
 import { userFrames } from "./call-sites/user-frames.js";
 import { stripTerminalEscapes } from "./text/terminal-text.js";
+import type { DefaultErrorCode } from "./warning-codes.js";
 
 /** The description of an error code, as listed in docs/guide/ERRORS.md. */
 export interface ErrorRow {
@@ -255,7 +256,7 @@ declare global {
 }
 
 /** One of the codes of docs/guide/ERRORS.md. */
-export type ErrorCode = keyof typeof ERRORS | keyof VolleyLibraryErrorCodes;
+export type ErrorCode = keyof typeof ERRORS | DefaultErrorCode | keyof VolleyLibraryErrorCodes;
 
 /** The form of every error code. Executors forward the codes of libraries without knowing them. */
 export const ERROR_CODE_PATTERN = /^[A-Z][A-Z0-9_]{1,63}$/;
@@ -295,7 +296,7 @@ export interface UserPlace {
  * Context that helps locate the failing row. All fields are optional, because an error can occur before any task runs.
  */
 export interface ErrorDetails {
-  /** For WARNING_AS_ERROR, the code of the warning. */
+  /** For WARNING_AS_ERROR, and for an error that the option `warnings` can lower, the code in that option. */
   readonly warning?: string | undefined;
   /** The location in the user's code that the error refers to. */
   readonly place?: UserPlace | undefined;

@@ -1,7 +1,7 @@
 /** Warnings of code that has no context at hand, such as a check of a schema or a replica. */
 
 import { RUNNING_TASK_IO, warnOnce } from "./task-warnings.js";
-import type { Warn, WarningCode } from "./warning-codes.js";
+import { conditionError, isDefaultError, type Warn, type WarningCode } from "./warning-codes.js";
 
 /** All copies of this module share the receivers. */
 const RECEIVERS = Symbol.for("volley.warningReceivers");
@@ -16,9 +16,9 @@ export function receiveProcessWarnings(warn: Warn): () => void {
 
 /**
  * Reports a warning to the running task, or else to each running context, which logs the same text only once. Without
- * either, it becomes a warning of Node's process. Where the context is known, use `postEvent` instead.
+ * either, it has its default outcome: an error, or a warning of Node's process. Where the context is known, use `postEvent` instead.
  *
- * @throws WARNING_AS_ERROR if the option `warnings` of a running context makes it an error
+ * @throws if it is an error, by default or through the option `warnings` of a running context
  * @example warnInProcess("LIBRARY_ADVICE", "the option depth has no effect")
  */
 export function warnInProcess(code: WarningCode, message: string): void {
@@ -26,6 +26,7 @@ export function warnInProcess(code: WarningCode, message: string): void {
   if (thread[RUNNING_TASK_IO] !== undefined) {
     warnOnce(code, message);
   } else if (receivers.length === 0) {
+    if (isDefaultError(code)) throw conditionError(code, message);
     // biome-ignore lint/style/noRestrictedGlobals: without a context, only the process can show the warning
     process.emitWarning(message, { type: "VolleyWarning", code });
   } else {

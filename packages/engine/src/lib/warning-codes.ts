@@ -1,55 +1,58 @@
 /**
- * The table of all warning codes, from which `docs/guide/WARNINGS.md` is generated. Warnings of one kind that have the
- * same remedy share a code. To add one, add a line and run `npm run docs`.
+ * The table of all conditions that Volley detects, with what each does by default. `docs/guide/WARNINGS.md` and a part of
+ * `ERRORS.md` are generated from it. Sites that have the same outcome and the same remedy share a code. To add one, add a
+ * line and run `npm run docs`. One of the kind `error` also needs a case in `test/operations/default-errors/`.
  */
 
 import { VolleyError } from "./errors.js";
 
 export interface WarningRow {
   /**
-   * - `answer`: the answer may be wrong, so `warnings: "strict"` makes it an error.
+   * - `error`: the answer is wrong, or the program has two meanings. The action fails with this code, unless the option
+   *   `warnings` lowers it. The message shows the line that states each meaning.
+   * - `loss`: the result is what the program asked for, but lacks something. `warnings: "strict"` makes it an error.
    * - `advice`: it is an error only if the option names it.
    * - `background`: there is no action that it could fail, so reporting it never throws.
    */
-  readonly kind: "answer" | "advice" | "background";
+  readonly kind: "error" | "loss" | "advice" | "background";
   /** What has happened, and what to do. */
   readonly doc: string;
 }
 
 // biome-ignore format: one line for each warning
 export const WARNINGS = {
-  CAPTURE_MODIFIED: { kind: "answer", doc: "A task modifies its copy of a captured variable, or `foreach` a row of `parallelize`, so the change is lost. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
-  SHARED_DATA_MODIFIED: { kind: "answer", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
-  ROWS_COMPUTED_AGAIN: { kind: "answer", doc: "The output of a stolen row could not pass between threads, so its function ran twice. If that has side effects, call `repartition` first." },
-  DRIVER_ONLY_CHANGE: { kind: "answer", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
-  SHARED_MEMORY_COPIED: { kind: "answer", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
-  STALE_VARIABLES: { kind: "answer", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
-  SOURCE_REUSES_OBJECT: { kind: "answer", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
-  MERGE_DEPENDS_ON_PARTITIONS: { kind: "answer", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
-  STRING_FLATTENED: { kind: "answer", doc: "A function of `flatMap` returned a string, whose characters become rows. Return an array." },
-  TYPES_DIFFER: { kind: "answer", doc: "Keys of different types never match, or the values of a column all become text. Convert one side." },
-  MEMO_OF_OTHER_FUNCTION: { kind: "answer", doc: "`memoize` uses the results of another function, or of an earlier version. Choose a new path." },
-  PRECISION_LOST: { kind: "answer", doc: "A number or a time does not fit its JavaScript type. Read it as text, or cast it explicitly." },
-  TIME_ZONE_ASSUMED: { kind: "answer", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
-  FORMAT_MISMATCH: { kind: "answer", doc: "A file seems to have another separator, header or layout, or all its records were skipped as bad. Correct the options of the reader." },
-  FIELD_NOT_READ: { kind: "answer", doc: "A field of the schema or of a file gets no values. Check its name and case, or pass `mergeSchema`." },
-  TRANSFORM_REPEATED: { kind: "answer", doc: "A reader and a writer both run a transform of a schema. Describe the stored rows without it." },
-  VALUE_STORED_DIFFERENTLY: { kind: "answer", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
-  UNDEFINED_IN_UPSERT: { kind: "answer", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
-  PARTITIONS_KEPT: { kind: "answer", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
-  PARTITIONS_EMPTIED: { kind: "answer", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. To keep them, set the session's `partitionOverwriteMode` to `dynamic`. To empty them, use the mode `overwrite` of `saveAsTable`." },
-  TABLE_METADATA_DAMAGED: { kind: "answer", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
-  SQL_FUNCTION_CALLS: { kind: "answer", doc: "A query may call a JavaScript function twice or for other rows, or its seeded draws may differ between actions. Make the result a column first." },
-  DEFAULT_IGNORED: { kind: "answer", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },
-  METRIC_UNDEFINED: { kind: "answer", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },
-  LOW_RECALL: { kind: "answer", doc: "A similarity join will miss many pairs. Change the options that the message names." },
-  LATE_ROWS_DROPPED: { kind: "answer", doc: "A stream drops rows behind its watermark. Increase the delay, give each source a watermark, or pass `lateRowSink`." },
-  EVENT_TIME_IMPLAUSIBLE: { kind: "answer", doc: "Event times are null, in 1970 or far in the future. Give them in milliseconds, or increase `maxAhead`." },
-  STREAM_TABLE_INCOMPLETE: { kind: "answer", doc: "The table of a stream's join may lack rows or have old ones. Load it from its start, with unique keys, as the message describes." },
-  STREAM_FILE_CHANGED: { kind: "answer", doc: "A file has changed after a stream read it, so rows are missing or repeated. Deliver corrections as new files." },
-  STATE_TYPE_CHANGED: { kind: "answer", doc: "The keys or the state of a stream differ in type from the stored ones. Handle both, and pass `allowChanges`." },
-  BATCH_ALREADY_WRITTEN: { kind: "answer", doc: "A sink skips a batch whose id it has seen. Pass `batchTimeMs` on to `addBatch`." },
-  LIBRARY_RESULT: { kind: "answer", doc: "A library that is built on `volley/extend` doubts its result. See the documentation of that library." },
+  CAPTURE_MODIFIED: { kind: "loss", doc: "A task modifies its copy of a captured variable, or `foreach` a row of `parallelize`, so the change is lost. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
+  SHARED_DATA_MODIFIED: { kind: "loss", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
+  ROWS_COMPUTED_AGAIN: { kind: "loss", doc: "The output of a stolen row could not pass between threads, so its function ran twice. If that has side effects, call `repartition` first." },
+  DRIVER_ONLY_CHANGE: { kind: "loss", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
+  SHARED_MEMORY_COPIED: { kind: "loss", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },
+  STALE_VARIABLES: { kind: "loss", doc: "A cache, a checkpoint or the class of a row mixes the variables of two actions. Keep them constant, or build the RDD again." },
+  SOURCE_REUSES_OBJECT: { kind: "loss", doc: "A source yields the same object twice, so a change also affects the earlier row. Yield a copy." },
+  MERGE_DEPENDS_ON_PARTITIONS: { kind: "loss", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
+  STRING_FLATTENED: { kind: "error", doc: "A function of `flatMap` returned a string. Return `[text]` for one row, or `[...text]` for one row per character." },
+  TYPES_DIFFER: { kind: "loss", doc: "Keys of different types never match, or the values of a column all become text. Convert one side." },
+  MEMO_OF_OTHER_FUNCTION: { kind: "loss", doc: "`memoize` uses the results of another function, or of an earlier version. Choose a new path." },
+  PRECISION_LOST: { kind: "loss", doc: "A number or a time does not fit its JavaScript type. Read it as text, or cast it explicitly." },
+  TIME_ZONE_ASSUMED: { kind: "loss", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
+  FORMAT_MISMATCH: { kind: "loss", doc: "A file seems to have another separator, header or layout, or all its records were skipped as bad. Correct the options of the reader." },
+  FIELD_NOT_READ: { kind: "loss", doc: "A field of the schema or of a file gets no values. Check its name and case, or pass `mergeSchema`." },
+  TRANSFORM_REPEATED: { kind: "loss", doc: "A reader and a writer both run a transform of a schema. Describe the stored rows without it." },
+  VALUE_STORED_DIFFERENTLY: { kind: "loss", doc: "A value will be read back as text or as null. Convert it, or declare its column in a schema." },
+  UNDEFINED_IN_UPSERT: { kind: "loss", doc: "An undefined field leaves the old value of its column. Set it to null, or leave it out." },
+  PARTITIONS_KEPT: { kind: "loss", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
+  PARTITIONS_EMPTIED: { kind: "loss", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. To keep them, set the session's `partitionOverwriteMode` to `dynamic`. To empty them, use the mode `overwrite` of `saveAsTable`." },
+  TABLE_METADATA_DAMAGED: { kind: "loss", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
+  SQL_FUNCTION_CALLS: { kind: "loss", doc: "A query may call a JavaScript function twice or for other rows, or its seeded draws may differ between actions. Make the result a column first." },
+  DEFAULT_IGNORED: { kind: "loss", doc: "A default for missing values has no effect on a column. Use `coalesce`, or fill the column by its name." },
+  METRIC_UNDEFINED: { kind: "loss", doc: "A metric lacks the rows of one class. In `crossValidator`, set `stratifyCol`." },
+  LOW_RECALL: { kind: "loss", doc: "A similarity join will miss many pairs. Change the options that the message names." },
+  LATE_ROWS_DROPPED: { kind: "loss", doc: "A stream drops rows behind its watermark. Increase the delay, give each source a watermark, or pass `lateRowSink`." },
+  EVENT_TIME_IMPLAUSIBLE: { kind: "loss", doc: "Event times are null, in 1970 or far in the future. Give them in milliseconds, or increase `maxAhead`." },
+  STREAM_TABLE_INCOMPLETE: { kind: "loss", doc: "The table of a stream's join may lack rows or have old ones. Load it from its start, with unique keys, as the message describes." },
+  STREAM_FILE_CHANGED: { kind: "loss", doc: "A file has changed after a stream read it, so rows are missing or repeated. Deliver corrections as new files." },
+  STATE_TYPE_CHANGED: { kind: "loss", doc: "The keys or the state of a stream differ in type from the stored ones. Handle both, and pass `allowChanges`." },
+  BATCH_ALREADY_WRITTEN: { kind: "loss", doc: "A sink skips a batch whose id it has seen. Pass `batchTimeMs` on to `addBatch`." },
+  LIBRARY_RESULT: { kind: "loss", doc: "A library that is built on `volley/extend` doubts its result. See the documentation of that library." },
   RESULTS_REUSED: { kind: "advice", doc: "`durable` or `memoize` reuses results of an earlier run. If a file or a service has changed, pass a new revision or path." },
   RESULTS_NOT_REUSED: { kind: "advice", doc: "`durable` or `refresh` cannot use earlier results, and computes all rows. The message names the cause." },
   PACKAGE_NOT_CHECKED: { kind: "advice", doc: "Volley cannot see whether the driver configures a package. Use `vc.setup`, or list it in `unconfiguredPackages`." },
@@ -96,15 +99,36 @@ export const WARNINGS = {
  */
 export type WarningCode = keyof typeof WARNINGS;
 
+/** The conditions that are errors by default, and therefore also codes of errors. */
+export type DefaultErrorCode = {
+  [Code in WarningCode]: (typeof WARNINGS)[Code]["kind"] extends "error" ? Code : never;
+}[WarningCode];
+
 export const WARNING_CODES = Object.keys(WARNINGS) as WarningCode[];
 
-/** Reports a warning. Throws WARNING_AS_ERROR if the option `warnings` makes it an error, so call it before committing output. */
+/** Reports a condition. Throws if it is an error, by default or through the option `warnings`, so call it before committing output. */
 export type Warn = (code: WarningCode, message: string) => void;
 
 /** Checks the code that a library has passed, which may be written in JavaScript. */
 export function checkWarningCode(code: WarningCode): void {
   if (!Object.hasOwn(WARNINGS, code))
     throw new VolleyError("INVALID_ARGUMENT", `a warning needs a code such as "LIBRARY_ADVICE", but got "${code}"`);
+}
+
+export function isDefaultError(code: WarningCode): code is DefaultErrorCode {
+  return WARNINGS[code].kind === "error";
+}
+
+/** Returns the error for a condition: its own, or WARNING_AS_ERROR for a warning that the option `warnings` has raised. */
+export function conditionError(code: WarningCode, message: string): VolleyError {
+  const details = { warning: code };
+  if (isDefaultError(code)) return new VolleyError(code, message, { details });
+  return new VolleyError("WARNING_AS_ERROR", withCode(code, message), { details });
+}
+
+/** Whether an error stands for a condition of this table. The rows that its action has computed cannot be trusted. */
+export function isConditionError(error: unknown): error is VolleyError {
+  return VolleyError.is(error) && error.details.warning !== undefined;
 }
 
 /** Returns a warning as it is printed. */

@@ -139,7 +139,7 @@ export type LibraryEvent =
   /** Is not logged. It hides these values, such as the parameters of a query, in the messages of later events. */
   | { readonly kind: "secrets"; readonly values: readonly string[] }
   | { readonly kind: "log"; readonly level: "debug" | "info" | "error"; readonly message: string }
-  /** Posting it throws WARNING_AS_ERROR if the option `warnings` makes it an error. */
+  /** Posting it throws if it is an error, by default or through the option `warnings`. */
   | { readonly kind: "warning"; readonly code: WarningCode; readonly message: string }
   | {
       /** A recommendation about performance. It is reported once per rule and site. */

@@ -1,8 +1,8 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
-import { HashPartitioner, type RDD, StorageLevel, VolleyError } from "volley";
+import { HashPartitioner, type RDD, StorageLevel } from "volley";
 import { mapBatches, userFunctionError } from "volley/extend";
-import { loadScope, type Warn, warnOnce } from "volley/internal";
+import { isConditionError, loadScope, type Warn, warnOnce } from "volley/internal";
 import type { KeySample } from "../operators/key-sample.js";
 import { lastValues } from "../operators/table-changes.js";
 import { keyRows, lookupUpdater, type TableJoin } from "../operators/table-join.js";
@@ -44,8 +44,7 @@ export class LoadedTable {
       await this.#load(loading.signal);
       this.#refreshAtMs = performance.now() + refreshMs;
     } catch (error) {
-      if (this.#current === undefined || this.#query.signal.aborted || VolleyError.is(error, "WARNING_AS_ERROR"))
-        throw error;
+      if (this.#current === undefined || this.#query.signal.aborted || isConditionError(error)) throw error;
       this.#refreshAtMs = performance.now() + Math.min(refreshMs, REFRESH_RETRY_MS);
       this.#query.warn(
         "STREAM_TABLE_INCOMPLETE",

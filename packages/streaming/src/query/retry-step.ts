@@ -1,9 +1,9 @@
 import { setTimeout } from "node:timers/promises";
 import { type RetryOptions, VolleyError } from "volley";
-import { parseRetryOptions, withRetries } from "volley/internal";
+import { isConditionError, parseRetryOptions, withRetries } from "volley/internal";
 
 /** Another attempt cannot fix these, and after some of them the query must not write again. */
-const FINAL_CODES = /^(CHECKPOINT_|WARNING_AS_ERROR$|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
+const FINAL_CODES = /^(CHECKPOINT_|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
 
 interface Step {
   readonly retry: RetryOptions | undefined;
@@ -17,7 +17,8 @@ export function retryStep<T>({ retry, signal, onRetry }: Step, attempt: () => Pr
   if (retry === undefined) return attempt();
   const policy = parseRetryOptions(retry, "writeStream");
   const when = async (error: unknown) => {
-    if (signal.aborted || (VolleyError.is(error) && FINAL_CODES.test(error.code))) return false;
+    if (signal.aborted || isConditionError(error)) return false;
+    if (VolleyError.is(error) && FINAL_CODES.test(error.code)) return false;
     if (policy.when !== undefined && !(await policy.when(thrownBy(error)))) return false;
     onRetry(error);
     return true;

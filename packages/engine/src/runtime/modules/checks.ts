@@ -58,10 +58,10 @@ export class RowChecks {
   /** Validates the iterable returned by a flatMap or mapPartitions function. */
   iterable(value: unknown): Iterable<unknown> {
     this.noPromise(value);
-    if (typeof value === "string" && value.length > 1)
+    if (typeof value === "string")
       warnOnce(
         "STRING_FLATTENED",
-        "a function passed to flatMap or a similar method returned a string, so each of its characters becomes a row. Return [text] for one row, or [...text] if you want the characters",
+        "a function passed to flatMap or a similar method returned a string, which has two meanings. Return [text] for one row, or [...text] if you want the characters",
       );
     return checkedIterable(value);
   }
