@@ -15,8 +15,15 @@ import { type TaskWarning, WARNING_LENGTH_MAX } from "@volley/engine/lib/task-wa
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
-import type { LaunchReply, LaunchRequest, RemoveRequest, ReportRequest } from "@volley/engine/wire/messages.js";
+import type {
+  LateFailure,
+  LaunchReply,
+  LaunchRequest,
+  RemoveRequest,
+  ReportRequest,
+} from "@volley/engine/wire/messages.js";
 import { WIRE_VERSION } from "@volley/engine/wire/messages.js";
+import { describeRunningRows } from "@volley/engine/wire/running-rows.js";
 import type { SettingsSource } from "@volley/engine/wire/store-settings.js";
 import { CLOSED_HINT } from "@volley/engine/wire/tls.js";
 import { SDK_PACKAGES } from "@volley/storage/cloud/driver-settings.js";
@@ -64,6 +71,7 @@ const REGISTER_RETRY_MS = 50;
 const REGISTER_CLOSED_MAX = 5;
 /** Threads that have not exited after this long are killed with the process. */
 const STOP_LIMIT_MS = 1_000;
+const LATE_FAILURES_MAX = 8;
 
 export interface ExecutorDependencies {
   readonly config: ExecutorConfig;
@@ -104,6 +112,7 @@ export class Executor {
   #decommissioner: Decommissioner | undefined;
   /** The number of finished tasks whose output has not been stored yet. */
   #unreported = 0;
+  #lateFailures: LateFailure[] = [];
 
   constructor(dependencies: ExecutorDependencies) {
     const { config } = dependencies;
@@ -281,21 +290,26 @@ export class Executor {
   #services(): ExecutorServices {
     return {
       launch: (request, frames) => this.#handleLaunch(request, frames),
-      kill: ({ epoch, taskIds, reason }) => {
+      kill: ({ epoch, taskIds, reason, isGraceful }) => {
         this.#checkEpoch(epoch);
-        for (const taskId of taskIds) this.#dependencies.pool.kill(taskId, reason);
+        for (const taskId of taskIds) this.#dependencies.pool.kill(taskId, reason, isGraceful);
       },
       inspect: async (request) => {
         this.#checkEpoch(request.epoch);
         return inspectTask(this.#dependencies.pool, request);
       },
       remove: (request) => this.#remove(request),
-      stop: async ({ epoch, decommission, timeoutMs }) => {
+      drain: async ({ epoch, waitMs }) => {
+        this.#epoch ??= epoch;
+        this.#checkEpoch(epoch);
+        const pending = await this.#dependencies.pool.finishPendingWork(waitMs);
+        return { pending, lateFailures: this.#lateFailures };
+      },
+      stop: ({ epoch, decommission }) => {
         // The request can overtake the reply to the registration.
         this.#epoch ??= epoch;
         this.#checkEpoch(epoch);
-        const warnings = timeoutMs ? await this.#dependencies.pool.finishPendingWork(timeoutMs) : [];
-        return { reply: { warnings: [...warnings] }, afterReply: () => (decommission ? this.leave() : this.stop()) };
+        return () => (decommission ? this.leave() : this.stop());
       },
       block: (id) => this.#blocks.locate(blockName(id)),
       part: (broadcastId, from, until) => this.#service.part(broadcastId, from, until),
@@ -406,6 +420,14 @@ export class Executor {
   #poolHost(): SlotPoolHost {
     return {
       taskEnded: (task, ending) => this.#taskEnded(task, ending),
+      failedLate: (late) => {
+        this.#lateFailures = [...this.#lateFailures, late].slice(-LATE_FAILURES_MAX);
+        this.#reporter.failedLate(late);
+      },
+      rowsOf: async (taskId) => {
+        const { stacks } = await inspectTask(this.#dependencies.pool, { taskId, wants: "stack" });
+        return describeRunningRows(stacks);
+      },
       serve: (slotId, task, request) => this.#service.serve(slotId, task, request),
       localInputBlocks: (task) => this.#service.localInputBlocks(task),
       closeStream: (slotId, stream) => this.#service.closeStream(slotId, stream),

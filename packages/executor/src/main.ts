@@ -36,15 +36,14 @@ const TERMINATE_LIMIT_MS = 1_500;
 const CONFIG_LIMIT_MS = 30_000;
 
 let executor: Executor | undefined;
-let slots: SlotPool | undefined;
 let output: OutputRelay | undefined;
 let started = false;
 
 if (parentPort !== null) actAsChildProcess(parentPort);
 
 process.on("message", (message) => {
-  const { type, config, timeoutMs } = message as { type?: unknown; config?: unknown; timeoutMs?: unknown };
-  if (type === "stop") return typeof timeoutMs === "number" ? void stopAfterPendingWork(timeoutMs) : stopNow();
+  const { type, config } = message as { type?: unknown; config?: unknown };
+  if (type === "stop") return stopNow();
   if (type === "leave") return leave();
   if (type === "outputWritten") return output?.confirm();
   if (type !== "config" || started) return;
@@ -100,7 +99,6 @@ async function start(config: ExecutorConfig): Promise<void> {
     },
     programs,
   );
-  slots = pool;
   const { ExecutorConfigSchema } = await import("@volley/engine/wire/executor-config.js");
   const checked = ExecutorConfigSchema.parse(config);
   const { Executor } = await import("./executor.js");
@@ -120,14 +118,6 @@ async function start(config: ExecutorConfig): Promise<void> {
   });
   if (!process.connected) return executor.stop();
   await executor.start();
-}
-
-async function stopAfterPendingWork(timeoutMs: number): Promise<void> {
-  if (executor !== undefined && slots !== undefined) {
-    await notifyParent({ type: "draining" });
-    await notifyParent({ type: "drained", warnings: await slots.finishPendingWork(timeoutMs) });
-  }
-  stopNow();
 }
 
 /** A failure to send is ignored: it means that the parent is gone, which ends this process anyway. */

@@ -31,7 +31,8 @@ beforeEach(async () => {
     remove: () => {
       throw new Error("a defect with a secret path /etc/x");
     },
-    stop: async () => ({ reply: { warnings: [] }, afterReply: note("stop") }),
+    drain: async () => ({ pending: [], lateFailures: [] }),
+    stop: () => note("stop"),
     block: (id): BlockLocation | undefined =>
       id.kind === "result" && id.taskId === 1 ? { at: "memory", bytes: BLOCK } : undefined,
     part: (broadcastId, from, until) =>

@@ -18,6 +18,9 @@ import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CONTROL_BYTES_MAX, CRC_HEADER, LAUNCH_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import { isLoopback } from "@volley/engine/wire/loopback.js";
 import {
+  type DrainReply,
+  type DrainRequest,
+  DrainRequestSchema,
   type InspectReply,
   type InspectRequest,
   InspectRequestSchema,
@@ -29,7 +32,6 @@ import {
   type RemoveRequest,
   RemoveRequestSchema,
   SegmentsRequestSchema,
-  type StopReply,
   type StopRequest,
   StopRequestSchema,
 } from "@volley/engine/wire/messages.js";
@@ -57,7 +59,9 @@ export interface ExecutorServices {
   kill(request: KillRequest): void;
   inspect(request: InspectRequest): Promise<InspectReply>;
   remove(request: RemoveRequest): void;
-  stop(request: StopRequest): Promise<{ readonly reply: StopReply; readonly afterReply: () => void }>;
+  drain(request: DrainRequest): Promise<DrainReply>;
+  /** Returns what to call once the reply has been sent. */
+  stop(request: StopRequest): () => void;
   block(id: BlockId): BlockLocation | undefined;
   /** Returns a range of a broadcast that has only partly arrived. */
   part(broadcastId: number, from: number, until: number): Uint8Array | undefined;
@@ -219,13 +223,13 @@ function addControlRoutes(app: FastifyInstance, services: ExecutorServices): voi
     services.remove(parse(RemoveRequestSchema, request.body as string));
     sendJson(reply, {});
   });
+  app.post("/v1/drain", json, (request) => services.drain(parse(DrainRequestSchema, request.body as string)));
   app.post("/v1/stop", json, async (request, reply) => {
-    const stop = parse(StopRequestSchema, request.body as string);
-    const answer = await services.stop(stop);
+    const afterReply = services.stop(parse(StopRequestSchema, request.body as string));
     // Stop only after the response is sent, because stopping closes the connection.
-    if (reply.raw.destroyed) answer.afterReply();
-    else reply.raw.once("close", answer.afterReply);
-    return answer.reply;
+    if (reply.raw.destroyed) afterReply();
+    else reply.raw.once("close", afterReply);
+    return {};
   });
 }
 

@@ -13,7 +13,7 @@ export type StepFacts = Partial<
 const RULES: Readonly<Record<keyof StepFacts, OptionRule>> = {
   reads: oneOf("serializes", "observes", "forwards", "lazily"),
   yields: oneOf("newRows", "inputRows", "sharedObjects", "borrowedRows"),
-  order: oneOf("sorts", "keeps", "loses"),
+  order: oneOf("sorts", "sortsAll", "keeps", "loses"),
   partitionCount: oneOf("chosen", "default", "inherited", "ofFirstInput"),
   morePartitions: [(value) => typeof value === "function", "a function"],
 };

@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
 import type { CounterSet, Tally } from "./counters.js";
 import type { Pair, Reducer } from "./options.js";
-import { requireOrder, requirePair, requirePairs } from "./user-calls.js";
+import { copyOfPair, requireEqualToItself, requireOrder, requirePairs } from "./user-calls.js";
 
 export type Compare = (a: unknown, b: unknown) => number;
 
@@ -75,6 +75,7 @@ class GroupReader {
     const group = ++this.#group;
     if (this.#next.done) return undefined;
     this.currentKey = this.#next.value[0];
+    requireEqualToItself(this.#compare, this.currentKey);
     this.#isNextInGroup = true;
     return new GroupValues(() =>
       this.#isNextInGroup && group === this.#group ? { done: false, value: this.#take() } : DONE,
@@ -113,7 +114,7 @@ export function* reduceGroups(
     try {
       for (const pair of requirePairs(reduce(reader.currentKey, values, context), role)) {
         outputRecords.value++;
-        yield requirePair(pair, role);
+        yield copyOfPair(pair, role);
       }
     } catch (error) {
       throw reader.hasFailed ? error : userFunctionError(role, error);

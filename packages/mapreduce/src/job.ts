@@ -119,9 +119,9 @@ function dryRun(job: JobDefinition, input: Iterable<Pair>): JobResult<unknown, u
   const taskReports: TaskReport[] = [];
   const reports = { add: (report: TaskReport) => void taskReports.push(report) };
   try {
-    let rows = [...copies(mapTask(job, 0, copies(input), reports))];
+    let rows = [...mapTask(job, 0, copies(input), reports)];
     if (job.numReduceTasks > 0)
-      rows = shuffleInMemory(job, rows).flatMap((pairs, index) => [...copies(reduceTask(job, index, pairs, reports))]);
+      rows = shuffleInMemory(job, rows).flatMap((pairs, index) => [...reduceTask(job, index, pairs, reports)]);
     return { rows: rows as [unknown, unknown][], counters: totalCounters(taskReports) };
   } catch (error) {
     // The other functions have been given their names by now.
@@ -129,7 +129,7 @@ function dryRun(job: JobDefinition, input: Iterable<Pair>): JobResult<unknown, u
   }
 }
 
-/** Copies pairs where a real run serializes them, so that each function owns what it is given. */
+/** A real run serializes its input, so the mapper owns what it is given. */
 function* copies(pairs: Iterable<Pair>): Generator<Pair> {
   for (const pair of pairs) yield copyRow(pair);
 }

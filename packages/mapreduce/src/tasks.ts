@@ -2,12 +2,12 @@
 
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
 import { compareKeys, partitionOfKey, userFunctionError } from "volley/extend";
-import { copyRow, formatRow, showValue } from "volley/internal";
+import { formatRow, showValue } from "volley/internal";
 import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
-import { reduceGroups } from "./groups.js";
+import { type Compare, reduceGroups } from "./groups.js";
 import type { Context, JobDefinition, Pair } from "./options.js";
-import { requirePair, requirePairs } from "./user-calls.js";
+import { copyOfPair, requireOrder, requirePair, requirePairs } from "./user-calls.js";
 
 /** Receives the counters of a task when it ends. */
 export type Reports = Pick<CollectionAccumulator<TaskReport>, "add"> | undefined;
@@ -50,7 +50,7 @@ function* runMapper({ mapper }: JobDefinition, input: Iterable<Pair>, counters: 
     try {
       for (const pair of requirePairs(mapper(key, value, context), "mapper")) {
         outputRecords.value++;
-        yield requirePair(pair, "mapper");
+        yield copyOfPair(pair, "mapper");
       }
     } catch (error) {
       throw userFunctionError("mapper", error);
@@ -73,8 +73,7 @@ function* runCombiner(
     }
   }
   for (const [key, value] of pairs) {
-    // The mapper may emit one object many times, and the combiner may modify it.
-    buffer.add(partitionOf(job, key, value), copyRow(key), copyRow(value));
+    buffer.add(partitionOf(job, key, value), key, value);
     if (buffer.isFull) yield* flush();
   }
   yield* flush();
@@ -99,9 +98,19 @@ export function partitionOf({ partitioner, numReduceTasks }: JobDefinition, key:
 export function* reduceTask(job: JobDefinition, index: number, sorted: Iterable<Pair>, reports: Reports) {
   const counters = new CounterSet();
   const pairs = job.partitioner === undefined ? sorted : withoutAddresses(sorted);
-  const compare = job.groupingComparator ?? job.sortComparator ?? compareKeys;
+  const compare = groupOrder(job);
   yield* reduceGroups("reducer", job.reducer ?? identityReducer, pairs, compare, counters);
   reports?.add([`reduce ${index}`, counters.values()]);
+}
+
+/** With both comparators, nothing else would notice that the sort has had NaN for an order. */
+function groupOrder({ sortComparator, groupingComparator }: JobDefinition): Compare {
+  if (sortComparator === undefined || groupingComparator === undefined)
+    return groupingComparator ?? sortComparator ?? compareKeys;
+  return (a, b) => {
+    requireOrder(sortComparator(a, b));
+    return groupingComparator(a, b);
+  };
 }
 
 function* withoutAddresses(pairs: Iterable<Pair>): Generator<Pair> {

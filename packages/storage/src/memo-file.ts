@@ -1,13 +1,13 @@
 /**
  * The files of `memoize`, in the subdirectory `results`. A file is immutable, and its name describes it:
  *
- *     v1-<first hash>-<last hash>-<results>-<bytes>-<hash of the function's source>-<random>
+ *     v1-<first hash>-<last hash>-<results>-<bytes>-<fingerprint of the function or its revision>-<random>
  *
  * It consists of entries and a checksum. An entry has its own checksum, its length and its key's hash (32 bits each,
  * little-endian), followed by the serialized key and result. The intact entries of a damaged file can thus be recovered.
  */
 
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
 
@@ -29,6 +29,12 @@ export function parseMemoFile(name: string): MemoFile | undefined {
   const [, first, last, results, bytes, source] = NAME.exec(name) ?? [];
   if (source === undefined) return undefined;
   return { name, from: Number(first), until: Number(last) + 1, results: Number(results), bytes: Number(bytes), source };
+}
+
+/** A revision that consists of stored fingerprints, joined by `+`, stands for those. */
+export function fingerprintsOfRevision(revision: string): string[] {
+  if (/^[0-9a-f]{8}(?:\+[0-9a-f]{8})*$/.test(revision)) return revision.split("+");
+  return [createHash("sha256").update(revision).digest("hex").slice(0, 8)];
 }
 
 /** Whether the name is that of a file of results in a later format. */

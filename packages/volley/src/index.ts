@@ -23,7 +23,7 @@ export { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 export type { PartitionRows } from "@volley/engine/rdd/async.js";
 export type { AsyncOptions, RateLimitOptions, RetryOptions } from "@volley/engine/rdd/async-options.js";
 export type { BoundedDouble } from "@volley/engine/rdd/bounds.js";
-export type { ToArrowOptions } from "@volley/engine/rdd/collecting.js";
+export type { ForeachOptions, ToArrowOptions } from "@volley/engine/rdd/collecting.js";
 export type { Partitioning } from "@volley/engine/rdd/default-partitioner.js";
 export type { Dependency } from "@volley/engine/rdd/dependency.js";
 export type {

@@ -16,3 +16,8 @@ it("refuses a wrong program for each default error", () => {
   const refused = new Set([...tests.matchAll(/expectRefusal\(\s*"(\w+)"/g)].map((match) => match[1]));
   expect(WARNING_CODES.filter((code) => isDefaultError(code) && !refused.has(code))).toEqual([]);
 });
+
+it("names each code in a test", () => {
+  const tests = textOf("{test,packages,examples}/**/*.test.ts", "test/**/*.backend.ts");
+  expect(WARNING_CODES.filter((code) => !tests.includes(code))).toEqual([]);
+});

@@ -99,7 +99,7 @@ export class RandomThieves {
     } finally {
       const codes = ios.flatMap(({ warnings }) => [...(warnings?.values() ?? [])]);
       this.hasWarnedOfState ||= offers.length > 0 && codes.includes("CAPTURE_MODIFIED");
-      this.hasRepeatedRows ||= codes.includes("ROWS_COMPUTED_AGAIN");
+      this.hasRepeatedRows ||= codes.includes("RETRYING");
     }
   };
 

@@ -21,7 +21,14 @@ const unreachable = () => {
 };
 const services = {
   ...{ register: unreachable, report: unreachable, locations: unreachable },
-  ...{ launch: unreachable, kill: unreachable, inspect: unreachable, remove: unreachable, stop: unreachable },
+  ...{
+    launch: unreachable,
+    kill: unreachable,
+    inspect: unreachable,
+    remove: unreachable,
+    drain: unreachable,
+    stop: unreachable,
+  },
   ...{ usesTorrent: unreachable, pieces: unreachable, lock: unreachable, calls: unreachable, part: unreachable },
   ...{ block: unreachable, mapOutputs: unreachable },
   incomingBlocks: {

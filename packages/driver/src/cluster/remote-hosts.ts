@@ -26,7 +26,6 @@ const OUTPUT_BURST = 1 << 20;
 
 export class RemoteHosts implements ClusterSupport {
   readonly files = new ServedFiles();
-  stopTimeoutMs: number;
   /** See `JoinReply`. */
   driverHost: string | undefined;
   readonly #options: ResolvedOptions;
@@ -42,7 +41,6 @@ export class RemoteHosts implements ClusterSupport {
     this.#options = options;
     this.#applicationId = applicationId;
     this.#code = new ShippedCode(options.localDir);
-    this.stopTimeoutMs = options.stopTimeoutMs;
   }
 
   services(registry: ExecutorRegistry, warn: Warn): ClusterServices {

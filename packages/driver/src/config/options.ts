@@ -7,7 +7,9 @@ import { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import { OPTIMIZATION_NAMES } from "@volley/engine/lib/optimizations.js";
-import { WARNING_CODES } from "@volley/engine/lib/warning-codes.js";
+import { showValue } from "@volley/engine/lib/text/show-value.js";
+import { isPlainObject, isReference } from "@volley/engine/lib/values/plain-object.js";
+import { WARNING_CODES, WARNINGS } from "@volley/engine/lib/warning-codes.js";
 import { AzureOptionsSchema, GcsOptionsSchema, S3OptionsSchema } from "@volley/engine/wire/store-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
 import { startsWithTilde, TILDE_HINT } from "@volley/storage/listing/input-paths.js";
@@ -189,10 +191,10 @@ export const OPTIONS = {
     "How long an executor has after SIGTERM to finish its tasks and migrate its blocks, in milliseconds. With 0 it exits immediately. The default is slightly shorter than the Kubernetes termination grace period.",
   ),
   stopTimeoutMs: row(
-    milliseconds(0),
-    5000,
+    milliseconds(0).optional(),
+    undefined,
     "VOLLEY_STOP_TIMEOUT_MS",
-    "How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending.",
+    "How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It rejects if it cuts any off. By default it has no limit. It is also how long a failed action waits for the other rows that have begun, which is 5 seconds by default.",
   ),
   noExecutorsTimeoutMs: row(
     milliseconds(1000).optional(),
@@ -484,6 +486,15 @@ function resolveOption(
 function check(name: OptionName, schema: z.ZodType, value: unknown, what: string): unknown {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
+  const unknownCodes =
+    name === "warnings" && isReference(value) && isPlainObject(value)
+      ? Object.keys(value).filter((code) => !(code in WARNINGS))
+      : [];
+  if (unknownCodes.length > 0)
+    throw new VolleyError(
+      "INVALID_OPTION",
+      `${what} names ${unknownCodes.join(", ")}, which docs/guide/WARNINGS.md does not list. The changelog says what has replaced a code`,
+    );
   const shown = ["secret", "tls", "executorEnv", "s3", "gcs", "azure"].includes(name)
     ? ""
     : ` (received ${shorten(value)})`;
@@ -494,7 +505,7 @@ function check(name: OptionName, schema: z.ZodType, value: unknown, what: string
 }
 
 function shorten(value: unknown): string {
-  const text = typeof value === "string" ? JSON.stringify(value) : String(value);
+  const text = typeof value === "string" ? JSON.stringify(value) : showValue(value);
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }
 

@@ -8,7 +8,7 @@ import type { DurableRequest, FileServices, SaveRequest } from "@volley/engine/r
 import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
-import { RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
+import { fingerprintsOfRevision, RESULTS_DIRECTORY } from "@volley/storage/memo-file.js";
 import { type DurableParts, makeDurable } from "../durable/durable.js";
 import { asCancellation } from "../errors/job-errors.js";
 import { CodeFingerprint } from "../fingerprint/code-fingerprint.js";
@@ -48,19 +48,29 @@ export class Files implements FileServices {
     }
   }
 
-  async openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo> {
+  async openMemo(
+    { path, revision }: Parameters<FileServices["openMemo"]>[0],
+    f: unknown,
+    site: CallSite,
+  ): Promise<Memo> {
     const { driver } = this.#parts;
     driver.assertRunning();
-    const fingerprint = new CodeFingerprint(
-      this.#parts,
-      currentEnvironment(driver.config, this.#parts.closures.setups.ids).variables,
-    );
-    fingerprint.add("function", String(site), fingerprint.hashOfValue(f, site));
-    const { hash } = await fingerprint.finish();
-    const source = hash.slice(0, 8);
+    const sources =
+      revision === undefined ? [await this.#fingerprintOf(f, site)] : fingerprintsOfRevision(String(revision));
     const directory = this.fileSystem.directory(path);
     // Executors get no access to the lock, or to other files that the user keeps in the directory.
     const { handle } = this.fileSystem.directory(`${directory.path}/${RESULTS_DIRECTORY}`);
-    return { memoId: await driver.memos.open(directory, { source, site }), directory: handle, source };
+    const opened = await driver.memos.open(directory, { sources, site, hasRevision: revision !== undefined });
+    return { ...opened, directory: handle, source: sources[0]! };
+  }
+
+  async #fingerprintOf(f: unknown, site: CallSite): Promise<string> {
+    const { driver, closures } = this.#parts;
+    const fingerprint = new CodeFingerprint(
+      this.#parts,
+      currentEnvironment(driver.config, closures.setups.ids).variables,
+    );
+    fingerprint.add("function", String(site), fingerprint.hashOfValue(f, site));
+    return (await fingerprint.finish()).hash.slice(0, 8);
   }
 }

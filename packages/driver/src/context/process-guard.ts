@@ -15,6 +15,7 @@
 
 import { spawnSync } from "node:child_process";
 import { constants } from "node:os";
+import { inspect } from "node:util";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isInspectorOpen } from "../capture/inspector/is-debugged.js";
 import { writeStderr } from "../observe/write-stderr.js";
@@ -24,7 +25,7 @@ const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 export interface Guarded {
   readonly appName: string;
-  /** Stops the context and never rejects. If `isSignal` is true, it does not wait for pending work. */
+  /** Stops the context, and rejects if work that tasks left pending has failed. If `isSignal` is true, it does not wait for pending work. */
   stop(reason: string, isSignal: boolean): Promise<void>;
   /** Synchronously kills processes and removes files. */
   killNow(): void;
@@ -60,7 +61,12 @@ function killAll(): void {
 }
 
 function stopAll(reason: string, isSignal = false): Promise<unknown> {
-  return Promise.all(Array.from(guarded, (context) => context.stop(reason, isSignal)));
+  return Promise.all(Array.from(guarded, (context) => context.stop(reason, isSignal).catch(failScript)));
+}
+
+function failScript(error: unknown): void {
+  writeStderr(`${inspect(error)}\n`);
+  process.exitCode ||= 1;
 }
 
 function onBeforeExit(): void {

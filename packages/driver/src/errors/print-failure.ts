@@ -46,14 +46,31 @@ export function reportOf({ message, details }: VolleyError): string {
 }
 
 /** Appends what a message leaves out. */
-export function withDetails(message: readonly string[], { place, record, inputFile, codeFrame }: ErrorDetails): string {
+export function withDetails(
+  message: readonly string[],
+  { place, record, inputFile, cutOffRows, codeFrame }: ErrorDetails,
+): string {
   const lines = [...message];
   if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
   if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
   if (inputFile !== undefined) lines.push(`  input file: ${inputFile}`);
+  if (cutOffRows !== undefined) lines.push(cutOffLine(cutOffRows));
   const frame = codeFrame?.split("\n") ?? [];
   if (lines.length + frame.length < REPORT_LINES_MAX) lines.push(...frame.map((line) => `  ${line}`));
   return stripTerminalEscapes(lines.join("\n"));
+}
+
+/** The rows are known only after the error has been created. */
+export function addCutOffRows(error: VolleyError, rows: string): void {
+  const earlier = error.details.cutOffRows;
+  Object.assign(error, {
+    details: { ...error.details, cutOffRows: earlier === undefined ? rows : `${earlier}, ${rows}` },
+  });
+  error.stack = (error.stack ?? "").replace(/\n {4}at |$/, (frame) => `\n${cutOffLine(rows)}${frame}`);
+}
+
+function cutOffLine(rows: string): string {
+  return `  cut off while still running: ${stripTerminalEscapes(shorten(rows.replaceAll("\n", "\\n"), NOTE_WIDTH_MAX))}`;
 }
 
 export function shorten(text: string, width: number): string {

@@ -70,7 +70,7 @@ function hasSameClasses(earlier: Compared, now: Compared): boolean {
 }
 
 /** Returns an environment variable that has changed, and whose name is in the earlier envelope of the node. */
-export function changedVariable(earlier: Compared, now: Compared, node: RddNode): string | undefined {
+function changedVariable(earlier: Compared, now: Compared, node: RddNode): string | undefined {
   const before = earlier.environment.variables;
   const after = now.environment.variables;
   const bytes = earlier.roots.of(node, 0)?.envelope.bytes;

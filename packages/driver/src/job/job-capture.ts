@@ -6,6 +6,7 @@
  * the variables behind the result again. A capture must hold no node strongly, because it outlives checkpoints.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
 import type { Owner } from "@volley/engine/compiler/ir/pipeline.js";
 import { isExchange, parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
@@ -27,7 +28,7 @@ import type { StoredResults } from "../stored/stored-results.js";
 import { awaitsOutcome } from "../stored/transitions.js";
 import { type CaptureScope, RetiredInputs } from "./capture-scope.js";
 import { CapturedRoots, type Root } from "./captured-roots.js";
-import { areEqualRoots, changedVariable, givesSameRows, hasSameBindings, runsAlike } from "./compare-captures.js";
+import { areEqualRoots, givesSameRows, hasSameBindings, runsAlike } from "./compare-captures.js";
 import { RepeatedRdds } from "./repeated-rdds.js";
 
 export interface CaptureParts {
@@ -92,7 +93,8 @@ export class JobCapture implements CaptureScope<JobCapture> {
     // After the capture, which finds the variables that the functions name.
     this.#environment ??= this.#readEnvironment();
     for (const node of reached) {
-      if (this.#readsEarlierRows(node)) this.#checkEnvironment(node);
+      if (this.#readsEarlierRows(node) && this.#parts.metadata.checkpoint(node) === undefined)
+        this.#keepVariables(node);
     }
   }
 
@@ -131,11 +133,16 @@ export class JobCapture implements CaptureScope<JobCapture> {
     return this.#blocks.has(node) || this.#parts.metadata.checkpoint(node) !== undefined;
   }
 
-  /** A task has one `process.env`, so a cached partition that it computes again cannot see the earlier one. */
-  #checkEnvironment(node: RddNode): void {
-    const earlier = this.#subjectToOrigin.get(node)?.capture;
-    const name = earlier && changedVariable(earlier, this, node);
-    if (name !== undefined) this.#parts.listeners.onEnvironmentChanged(node, name);
+  /** A cached partition that is computed again sees the `process.env` of the action that cached it, and so do the caches behind it. */
+  #keepVariables(node: RddNode): void {
+    const earlier = this.#subjectToOrigin.get(node)?.capture.environment;
+    const own = this.environment;
+    if (
+      earlier === undefined ||
+      (earlier.ofCaches === undefined && isDeepStrictEqual(earlier.variables, own.variables))
+    )
+      return;
+    this.#environment = { ...own, ofCaches: { ...own.ofCaches, ...earlier.ofCaches, [node.id]: earlier.variables } };
   }
 
   /** Lets a copy of a lineage without shared nodes run with the values of the original. Its sources are captured now. */

@@ -12,7 +12,7 @@ let latest: StageEnvironment | undefined;
  * stage holds one.
  */
 export function currentEnvironment(
-  { cluster, executorEnv, observers, profile }: DriverConfig,
+  { cluster, executorEnv, observers, profile, stopTimeoutMs }: DriverConfig,
   setups: readonly number[] = [],
 ): StageEnvironment {
   const variables: Record<string, string> = {};
@@ -22,11 +22,13 @@ export function currentEnvironment(
   }
   const own = { variables, workingDirectory: workingDirectory() };
   const visible = cluster?.restrict(own) ?? own;
+  const loweredErrors = observers?.warnings.loweredErrors ?? [];
   const snapshot = {
     ...visible,
     variables: { ...visible.variables, ...executorVariables(executorEnv) },
     ...(observers?.recordsDetails === true && { recordsOutput: true }),
-    ...(observers?.warnings.treatmentOf("SHARED_DATA_MODIFIED") === "error" && { restoresSharedData: true }),
+    ...(loweredErrors.length > 0 && { loweredErrors }),
+    ...(stopTimeoutMs !== undefined && { rowGraceMs: stopTimeoutMs }),
     ...(setups.length > 0 && { setups }),
     ...(profile === true && { profile }),
   };

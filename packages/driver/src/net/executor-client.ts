@@ -9,6 +9,9 @@ import { decodeFrames, encodeFrames, FRAMES_TYPE } from "@volley/engine/wire/fra
 import { parseBoundedJson } from "@volley/engine/wire/json-depth.js";
 import { CRC_HEADER, REPORT_BYTES_MAX } from "@volley/engine/wire/limits.js";
 import {
+  type DrainReply,
+  DrainReplySchema,
+  type DrainRequest,
   type ExecutorAddress,
   type InspectReply,
   InspectReplySchema,
@@ -18,7 +21,6 @@ import {
   LaunchReplySchema,
   type LaunchRequest,
   type RemoveRequest,
-  StopReplySchema,
   type StopRequest,
 } from "@volley/engine/wire/messages.js";
 import { type ApplicationCredentials, requestHeaders } from "@volley/engine/wire/request-headers.js";
@@ -97,10 +99,15 @@ export class ExecutorClient {
     await this.#post("/v1/remove", JSON.stringify(request), "application/json");
   }
 
-  /** Resolves with warnings about pending work that the executor cut off. */
-  async stop(request: StopRequest): Promise<readonly string[]> {
-    const body = await this.#post("/v1/stop", JSON.stringify(request), "application/json");
-    return StopReplySchema.safeParse(parseBoundedJson(Buffer.from(body).toString() || "{}")).data?.warnings ?? [];
+  async drain(request: DrainRequest): Promise<DrainReply> {
+    const body = await this.#post("/v1/drain", JSON.stringify(request), "application/json");
+    const reply = DrainReplySchema.safeParse(parseBoundedJson(Buffer.from(body).toString()));
+    if (!reply.success) throw this.#error("PROTOCOL", "sent an invalid list of pending work");
+    return reply.data;
+  }
+
+  async stop(request: StopRequest): Promise<void> {
+    await this.#post("/v1/stop", JSON.stringify(request), "application/json");
   }
 
   /** Fetches a block and verifies its checksum. Throws BLOCK_LOST, BLOCK_CORRUPT or EXECUTOR_LOST. */

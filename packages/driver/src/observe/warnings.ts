@@ -1,4 +1,10 @@
-import { conditionError, isDefaultError, WARNINGS, type WarningCode } from "@volley/engine/lib/warning-codes.js";
+import {
+  conditionError,
+  isDefaultError,
+  WARNING_CODES,
+  WARNINGS,
+  type WarningCode,
+} from "@volley/engine/lib/warning-codes.js";
 import type { EventLog } from "./event-log.js";
 
 /** Tasks choose the text of their warnings, so the number that is remembered needs a limit. */
@@ -9,6 +15,7 @@ export type WarningsOption = "strict" | Partial<Record<WarningCode, Treatment>>;
 
 /** Applies the option `warnings`: a condition is logged, ignored or thrown. */
 export class Warnings {
+  readonly loweredErrors: readonly WarningCode[];
   readonly #log: EventLog;
   readonly #option: WarningsOption;
   readonly #subjects = new Set<string>();
@@ -16,6 +23,7 @@ export class Warnings {
   constructor(log: EventLog, option: WarningsOption = {}) {
     this.#log = log;
     this.#option = option;
+    this.loweredErrors = WARNING_CODES.filter((code) => isDefaultError(code) && this.treatmentOf(code) !== "error");
   }
 
   treatmentOf(code: WarningCode): Treatment {

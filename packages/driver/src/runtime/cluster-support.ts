@@ -6,8 +6,6 @@ import type { ExecutorRegistry } from "./executors/executor-registry.js";
 
 /** What a driver needs in addition when its executors run on other hosts. `cluster/` implements it. */
 export interface ClusterSupport {
-  /** How long executors may wait for work that tasks left pending, when the driver stops. */
-  readonly stopTimeoutMs: number;
   readonly files: FileGrants;
   services(registry: ExecutorRegistry, warn: Warn): ClusterServices;
   /** Lets executors have the modules and environment variables that the functions in a closure envelope name. */

@@ -1,3 +1,4 @@
+import { ROW_GRACE_MS } from "@volley/engine/runtime/task/task-spec.js";
 import { isLocalMaster, type Master } from "../config/master.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { AllocationLimits, CoreLimits } from "../core/limits.js";
@@ -33,6 +34,7 @@ export function coreLimits(options: ResolvedOptions, master: Master): Partial<Co
       options.maxStageAttempts ?? Math.max(DEFAULT_LIMITS.stageFetchFailuresMax, isLocal ? executors + 1 : 0),
     userErrorDelaysMs: isLocal ? [] : USER_ERROR_DELAYS_MS,
     taskTimeoutMs: options.taskTimeoutMs,
+    killGraceMs: DEFAULT_LIMITS.killGraceMs + (options.stopTimeoutMs ?? ROW_GRACE_MS),
     heartbeatTimeoutMs: options.executorLossTimeoutMs,
     noExecutorsMs: options.noExecutorsTimeoutMs ?? DEFAULT_LIMITS.noExecutorsMs,
     pendingExecutorsMs: options.noExecutorsTimeoutMs ?? (canAddNodes ? ADD_NODES_MS : undefined),

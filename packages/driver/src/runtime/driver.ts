@@ -41,7 +41,6 @@ import { EnvelopeStore } from "./executors/envelope-store.js";
 import type { ExecutorLink, LinkIdentity } from "./executors/executor-link.js";
 import { ExecutorRegistry } from "./executors/executor-registry.js";
 import { createLinkHost } from "./executors/link-host.js";
-import { pendingWorkWarning } from "./executors/stop-executors.js";
 import { TaskInspector } from "./executors/task-inspector.js";
 import { InstructionExecutor } from "./instruction-executor.js";
 import { type JobLabel, JobTable } from "./job-table.js";
@@ -51,6 +50,7 @@ import type { SchedulerCore } from "./scheduler-core.js";
 import { DriverServicesImpl } from "./services/driver-services.js";
 import type { Memos } from "./services/memos.js";
 import { onceAborted } from "./signal-fan-out.js";
+import { UnfinishedWork } from "./unfinished-work.js";
 
 /** The interval between ticks, which is the time resolution of speculation, delay scheduling and heartbeat timeouts. */
 const TICK_MS = 100;
@@ -85,6 +85,7 @@ export interface DriverConfig {
   readonly profile?: boolean | undefined;
   readonly heartbeatIntervalMs: number;
   readonly maxResultBytes: number;
+  readonly stopTimeoutMs?: number | undefined;
   /** Determines `Math.random` in tasks and samples without a seed. Random by default. */
   readonly seed?: number | undefined;
   /** Whether the scheduler starts speculative attempts. */
@@ -121,6 +122,7 @@ export class Driver {
   readonly observers: Observers;
   readonly events: EventLog;
   readonly inspector: TaskInspector;
+  readonly unfinished: UnfinishedWork;
   readonly #core: SchedulerCore;
   readonly #loop: CoreLoop;
   readonly #jobs: JobTable;
@@ -177,6 +179,7 @@ export class Driver {
       stageUnused: (stageKey) => {
         for (const link of this.#registry.links()) link.forgetStage(stageKey);
       },
+      jobFailed: (jobId, error) => this.unfinished.onJobFailed(jobId, error),
       maxResultBytes: config.maxResultBytes,
       mapLocation: config.mapLocation,
     });
@@ -189,6 +192,7 @@ export class Driver {
         core: config.core,
         seed: this.seed,
         services: () => this.#services,
+        letsRowsEnd: (jobId) => this.unfinished.letsRowsEnd(jobId),
         defect: onDefect,
         events: this.events,
         now,
@@ -207,9 +211,18 @@ export class Driver {
       events: this.events,
       now,
       post: (events) => loop.postBatch(events),
+      failedLate: (late) => this.unfinished.onLateFailure(late),
       mayHaveBlocks: (rddId) => this.owner?.mayHaveBlocks(rddId) ?? true,
     });
     this.inspector = new TaskInspector(this.#registry, this.events, config);
+    this.unfinished = new UnfinishedWork({
+      config,
+      registry: this.#registry,
+      inspector: this.inspector,
+      jobs: this.#jobs,
+      events: this.events,
+      warn: this.warn,
+    });
     this.observers.jobLog.describeTask = (taskId) => this.inspector.describe(taskId);
     const performer = new InstructionExecutor({
       inspector: this.inspector,
@@ -331,7 +344,11 @@ export class Driver {
       signal === undefined
         ? undefined
         : onceAborted(signal, () => this.#jobs.cancel(job, cancelledBySignal(plan, signal)));
-    const finished = job.finished.finally(() => {
+    const awaitRows = async (error: VolleyError) => {
+      await this.unfinished.awaitRows(job.jobId, error, () => this.isStopped || signal?.aborted === true);
+      throw error;
+    };
+    const finished = job.finished.catch(awaitRows).finally(() => {
       unlisten?.();
       this.#hold.release();
     });
@@ -502,11 +519,7 @@ export class Driver {
       this.warn("WAITING", `waiting for the commit to ${path} before stopping`);
     const commits = Promise.allSettled(this.#commitToPath.keys());
     if (this.config.profile === true) await this.inspector.profilesSaved();
-    const warnings = await this.#registry.stopAll(reason, this.config.cluster?.stopTimeoutMs);
-    if (warnings.length > 0) {
-      const message = pendingWorkWarning(warnings, this.config.cluster?.stopTimeoutMs);
-      this.warn("PENDING_WORK_CUT_OFF", message);
-    }
+    await this.#registry.stopAll(reason, this.config.cluster !== undefined, () => this.unfinished.finish());
     for (const job of this.#jobs.all()) this.#jobs.end(job, cancelledError(job.plan, reason));
     await commits;
     await this.owner?.onStopped();

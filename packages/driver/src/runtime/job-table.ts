@@ -1,7 +1,9 @@
 /** Tracks the running jobs, their stages and how each job ends. */
 
 import type { Failure, UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
+import { conditionError, type WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
+import { withOriginalPlace } from "../capture/warnings/watched-variables.js";
 import type { CoreEvent, TaskDescription } from "../core/events.js";
 import { failureReport } from "../errors/failure-report.js";
 import { cancelledError, resultTooLarge } from "../errors/job-errors.js";
@@ -11,6 +13,7 @@ export interface JobTableHost {
   post(event: CoreEvent): void;
   /** No running job uses the program under this key any more. */
   stageUnused(stageKey: number): void;
+  jobFailed(jobId: number, error: VolleyError): void;
   readonly maxResultBytes: number;
   readonly mapLocation: ((place: UserPlace) => UserPlace) | undefined;
 }
@@ -114,7 +117,10 @@ export class JobTable {
   errorOf(jobId: number, failure: Failure): VolleyError | undefined {
     const job = this.#jobs.get(jobId);
     if (job === undefined) return undefined;
-    const { stageId } = failure.details;
+    const { stageId, warning, site } = failure.details;
+    // A condition has the same error, whether a task has stopped at it or has reported it at its end.
+    if (warning !== undefined && site === undefined)
+      return job.cancellationError ?? conditionError(warning as WarningCode, withOriginalPlace(failure.message));
     const stage = stageId === undefined ? undefined : job.stage(stageId);
     return (
       job.cancellationError ??
@@ -140,7 +146,8 @@ export class JobTable {
       }
     }
     const reason = error ?? job.cancellationError;
-    if (reason === undefined) job.succeed();
-    else job.fail(reason);
+    if (reason === undefined) return job.succeed();
+    this.#host.jobFailed(job.jobId, reason);
+    job.fail(reason);
   }
 }

@@ -8,6 +8,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import { BlockWriter, encodeRows } from "@volley/engine/columnar/block-writer.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
+import { RowCopier } from "@volley/engine/columnar/values/row-copier.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { showValue } from "@volley/engine/lib/text/show-value.js";
@@ -121,14 +122,6 @@ export class CursorSource {
     }
   }
 
-  #warnOfReuse(): void {
-    const { store, site } = this.#options;
-    store.warn(
-      "SOURCE_REUSES_OBJECT",
-      `the source of ${site} yields the same object twice in a row. If it changes that object, earlier rows change too. Yield a copy`,
-    );
-  }
-
   async #readBlocks(classes: ClassRegistry, add: AddBlock, signal: AbortSignal): Promise<Block[]> {
     const cursor = this.#start === undefined ? this.#unread : await open(this.#start, signal);
     this.#unread = undefined;
@@ -140,15 +133,13 @@ export class CursorSource {
     const newWriter = () => new BlockWriter(classes, { batchRows: BATCH_ROWS });
     let writer = newWriter();
     let isInSource = true;
-    let previous: unknown;
+    const copier = new RowCopier(classes);
     try {
       for await (const row of cursor.rows) {
         isInSource = false;
         signal.throwIfAborted();
-        // The writer encodes a batch at a time, so every reference would get the object's last contents.
-        if (typeof row === "object" && row !== null && row === previous) this.#warnOfReuse();
-        previous = row;
-        writer.push(row);
+        // The writer encodes a batch at a time, and a source may fill one object or one buffer again for its next row.
+        writer.push(copier.copy(row));
         if (writer.encodedBytes >= BLOCK_BYTES) {
           blocks.push(add(writer.finish(), writer.rowCount));
           writer = newWriter();

@@ -162,7 +162,7 @@ export class SourceStore {
       return this.add(rddId, bytes);
     } catch (error) {
       if (!VolleyError.is(error)) throw error;
-      this.warn("STORAGE_PROBLEM", `${error.message}. The rows stay in the driver's memory`);
+      this.#warn("STORAGE_PROBLEM", `${error.message}. The rows stay in the driver's memory`);
       return inMemory(bytes);
     }
   }
@@ -178,7 +178,7 @@ export class SourceStore {
   }
 
   /** Logs a message, unless it has been logged before. */
-  warn(code: WarningCode, message: string): void {
+  #warn(code: WarningCode, message: string): void {
     this.#parts.driver.observers.warnings.once(code, message);
   }
 

@@ -29,6 +29,8 @@ const REMEMBERED_FLAT_MAX = 1_000;
 const FLAT_MEMBERS_MAX = 32;
 
 export class DataSnapshot {
+  /** About how many values a comparison reads. */
+  valueCount = 0;
   /** Each object is followed by the number of its members, and by those. */
   readonly #pages: unknown[][] = [];
   readonly #rules: DataRules;
@@ -53,6 +55,7 @@ export class DataSnapshot {
       if (members.some(isFunction) && !this.#rules.includesWithFunctions(object, members)) continue;
       if (page.length >= PAGE_VALUES) page = this.#newPage();
       page.push(object, members.length);
+      this.valueCount += Math.max(members.length, lengthOf(object));
       const pendingBefore = pending.length;
       for (const member of members) {
         page.push(compact(member));
@@ -126,16 +129,19 @@ function membersOf(object: object, records: RecordTest): readonly unknown[] {
     return Object.getPrototypeOf(object) === Array.prototype ? object : Object.values(object);
   }
   if (records.has(object)) return Object.values(object);
-  if (ArrayBuffer.isView(object)) {
-    // The driver has already warned of shared memory.
-    return types.isSharedArrayBuffer(object.buffer) || object.byteLength === 0 ? [] : [checksumOf(wordsOf(object))];
-  }
+  if (ArrayBuffer.isView(object)) return object.byteLength === 0 ? [] : [checksumOf(wordsOf(object))];
   if (types.isDate(object)) return [Date.prototype.getTime.call(object)];
   if (types.isSet(object)) return [...Set.prototype.values.call(object)];
   const members = privateValuesOf(object);
   if (types.isMap(object)) Map.prototype.forEach.call(object, (value, key) => members.push(key, value));
   else for (const key of Object.keys(object)) members.push(Object.getOwnPropertyDescriptor(object, key)?.value);
   return members;
+}
+
+/** The numbers of a vector are all read, although it has only one member. */
+function lengthOf(object: object): number {
+  if (ArrayBuffer.isView(object)) return object.byteLength >> 2;
+  return Array.isArray(object) ? object.length : 0;
 }
 
 function wordsOf({ buffer, byteOffset, byteLength }: ArrayBufferView): ArrayLike<number> {

@@ -7,7 +7,6 @@ import type { NodeKind } from "./envelope-format.js";
 import { NODE } from "./envelope-format.js";
 import type { NodeRecord, Slot } from "./envelope-reader.js";
 import { resolveGlobalPath, wellKnownSymbol } from "./global-paths.js";
-import { decodePlain } from "./plain-data.js";
 import { newWatchedProxy } from "./value-origins.js";
 
 type Resolve = (slot: Slot) => unknown;
@@ -20,7 +19,6 @@ const FACTORIES: Partial<Record<NodeKind, (record: NodeRecord, resolve: Resolve)
     return array;
   },
   [NODE.numbers]: ({ bytes }) => Array.from(new Float64Array((bytes as Uint8Array).slice().buffer)),
-  [NODE.plain]: ({ bytes }) => decodePlain(bytes as Uint8Array),
   [NODE.part]: ({ numbers, slots }, resolve) => partOf(resolve(slots[0]), numbers[0]!),
   [NODE.date]: ({ numbers }) => new Date(numbers[0]!),
   [NODE.regexp]: ({ strings, slots }) => {

@@ -85,8 +85,9 @@ export function deserializedPrivateFields(constructor: Function): PrivateFields 
   };
 }
 
-/** The private fields that deserialized classes declare for an object. Runs none of the user's code. */
+/** The private fields that deserialized classes declare for an object, or the static ones of such a class. Runs none of the user's code. */
 export function privateValuesOf(object: object): unknown[] {
+  if (typeof object === "function") return deserializedClasses.get(object)?.getStaticPrivate?.() ?? [];
   const values: unknown[] = [];
   const prototype = Object.getPrototypeOf(object) as object | null;
   let type: unknown = prototype && Object.getOwnPropertyDescriptor(prototype, "constructor")?.value;

@@ -1,7 +1,7 @@
 /**
  * Deserializes envelopes. An envelope is opened once per stage and deserialized once per task. Each task gets fresh
  * copies of the captured values, which isolates tasks from each other, but shares the compiled code. Stateless code is
- * created only once (`reused-code.ts`).
+ * created only once (`reused-code.ts`), and so is a large table that no task changes (`reused-tables.ts`).
  *
  * There are two passes, in node order, over the nodes reachable from the requested roots. The first creates every
  * object empty, and functions and classes with their captured values. The second fills in properties, elements and
@@ -21,7 +21,9 @@ import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
 import { compiledFactory, type Factory, recordRecipe } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
 import { rememberImplicitMethod } from "./implicit-methods.js";
+import { decodePlain } from "./plain-data.js";
 import { ReusedCode } from "./reused-code.js";
+import { ReusedTables } from "./reused-tables.js";
 import type { DeserializeHost } from "./types.js";
 import { isProgramFile, originOf, recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
@@ -49,6 +51,7 @@ export class Envelope {
   readonly #reader: EnvelopeReader;
   readonly #factories: (Factory | undefined)[] = [];
   readonly #orders = new Map<string, Uint32Array>();
+  readonly #tables = new ReusedTables();
   #hasWasmLoader: boolean | undefined;
 
   constructor(bytes: Uint8Array) {
@@ -84,7 +87,7 @@ export class Envelope {
 
   /** Like `deserialize`, but objects stay shared across the calls of the returned function. */
   newCopy(host: DeserializeHost, onVariable?: OnVariable): (rootIndexes: readonly number[]) => unknown[] {
-    const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host));
+    const run = new Deserializer(this.#reader, host, (index) => this.#factory(index, host), onVariable && this.#tables);
     const unseen = new Set(onVariable === undefined ? [] : this.#reader.watched);
     return (rootIndexes) => {
       run.deserialize(this.#order(rootIndexes));
@@ -180,8 +183,15 @@ class Deserializer {
   readonly #classes = new Map<object, DeserializedClass>();
   readonly #reusedCode = new ReusedCode();
   readonly #schemas: UnfinishedSchemas = new Map();
+  readonly #tables: ReusedTables | undefined;
 
-  constructor(reader: EnvelopeReader, host: DeserializeHost, factoryOf: (template: number) => Factory) {
+  constructor(
+    reader: EnvelopeReader,
+    host: DeserializeHost,
+    factoryOf: (template: number) => Factory,
+    tables?: ReusedTables,
+  ) {
+    this.#tables = tables;
     this.#reader = reader;
     this.#host = host;
     this.#factoryOf = factoryOf;
@@ -291,6 +301,10 @@ class Deserializer {
         return this.#host.importFrom(record.strings[0]!, record.strings[1]);
       case NODE.cell:
         return new Cell();
+      case NODE.plain: {
+        const bytes = this.#withBytes(record).bytes as Uint8Array;
+        return this.#tables?.copyOf(id, bytes.length, () => decodePlain(bytes)) ?? decodePlain(bytes);
+      }
       case NODE.schema:
         return this.#createSchema(record);
       default:

@@ -129,7 +129,7 @@ export interface Template {
 
 /** A variable of the program that tasks might change. The driver lists them, and executors look (`state-watch.ts`). */
 export interface WatchedVariable {
-  /** How a warning names it, such as "`state` in `random`". */
+  /** How a message names it, such as "`state` in `random`". */
   readonly label: string;
   /** Where it is used, as `file:line:column` of the running script. */
   readonly place: string;
@@ -141,7 +141,7 @@ export interface WatchedVariable {
   readonly isWritten: boolean;
   /** The program both writes and reads it, so a row may depend on the rows before it. */
   readonly linksRows?: true;
-  /** The variable is this property of the global object, which `node` is. */
+  /** The variable is this property of the global object. `node` is that object if the driver sends the property, and else a function that names it. */
   readonly globalKey?: string;
 }
 
@@ -162,4 +162,5 @@ export interface DeserializedClass {
   /** Factories for functions that are defined inside the class and use its private names. */
   readonly nested?: readonly ((...values: readonly unknown[]) => unknown)[];
   readonly setStaticPrivate?: (values: readonly unknown[]) => void;
+  readonly getStaticPrivate?: () => unknown[];
 }

@@ -42,8 +42,6 @@ function isNumeric(value: unknown): boolean {
 
 /** Returns undefined for an object that is not watched, such as one that is too large to list again. */
 export function contentsOf(object: object, isKnown = false): Contents | undefined {
-  // The driver has already warned of shared memory.
-  if (ArrayBuffer.isView(object) && types.isSharedArrayBuffer(object.buffer)) return undefined;
   if (types.isDataView(object)) return elementsOf(new Uint8Array(object.buffer));
   if (Array.isArray(object) || types.isTypedArray(object)) return elementsOf(object);
   if (types.isMap(object))

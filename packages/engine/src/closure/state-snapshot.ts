@@ -14,6 +14,7 @@ import { DataSnapshot } from "./data-snapshot.js";
 import { Cell } from "./deserialize.js";
 import { NameCounts } from "./name-counts.js";
 import { type Change, type Contents, changesOf, contentsOf } from "./object-contents.js";
+import { ReusedTable } from "./reused-tables.js";
 import { originOf } from "./value-origins.js";
 
 /** The values of functions and packages that one snapshot reads. The state of a Mersenne Twister has 624. */
@@ -33,6 +34,9 @@ export class StateSnapshot {
   readonly #data: DataSnapshot;
   readonly #entries: Entry[] = [];
   readonly #names: NameCounts;
+  readonly #tables = new Set<ReusedTable>();
+  #areTablesUnchanged = false;
+  readonly #sampledCount: number;
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
@@ -42,8 +46,15 @@ export class StateSnapshot {
       else if (sampled.size < VALUES_MAX) sampled.add(object);
       return false;
     };
+    const isTable = (object: object) => {
+      const table = ReusedTable.of(object);
+      if (table === undefined) return false;
+      seen.add(object);
+      this.#tables.add(table.watched());
+      return true;
+    };
     this.#data = new DataSnapshot({
-      includes: (object) => isOwnData(object) || sample(object),
+      includes: (object) => !isTable(object) && (isOwnData(object) || sample(object)),
       includesWithFunctions: (object, members) => !(isPlainObject(object) && members.some(isForeign)) || sample(object),
     });
     this.#data.add(value, seen);
@@ -63,6 +74,19 @@ export class StateSnapshot {
         else this.#data.add(member, seen);
       }
     }
+    this.#sampledCount = valueCount;
+  }
+
+  /** About how many values a comparison reads. */
+  get valueCount(): number {
+    let count = this.#sampledCount + this.#data.valueCount;
+    for (const table of this.#tables) count += table.valueCount;
+    return count;
+  }
+
+  /** Frees the large tables for another task, if the last comparison has found them unchanged. */
+  releaseTables(): void {
+    for (const table of this.#tables) table.isFree = this.#areTablesUnchanged;
   }
 
   /** Whether the objects of packages in the snapshot now lead to `target`. */
@@ -89,6 +113,8 @@ export class StateSnapshot {
    * else has changed, the result is then "filled".
    */
   findChange(isWritten: boolean, mayFill: (value: unknown) => boolean): StateChange | undefined {
+    this.#areTablesUnchanged = ![...this.#tables].some((table) => table.hasChanged());
+    if (!this.#areTablesUnchanged) return "program";
     let isFilled = false;
     const counts = (holder: object, added: readonly unknown[]) => {
       // The member of an enum may compute a field on first use. `EnumWatch` judges its other new fields.

@@ -3,11 +3,17 @@
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { RddNode } from "../lineage/node.js";
 import { parentsFirst } from "./lineage-traversal.js";
+import type { OperatorFacts } from "./operator-facts.js";
 import { factsOf } from "./operator-registry.js";
 
+export type RowOrder = Exclude<OperatorFacts["order"], "keeps">;
+
+/** From the strongest to the weakest. */
+const SORTED: readonly RowOrder[] = ["sortsAll", "sorts"];
+
 export interface InheritedFacts {
-  /** Whether the program has sorted the rows of its partitions, and no shuffle has followed. */
-  readonly isSorted: boolean;
+  /** How the program has sorted its rows, if no shuffle has followed. */
+  readonly order: RowOrder;
   /** The call in which the user chose its number of partitions, which then limits the concurrency of its functions. */
   readonly countChosenAt: CallSite | undefined;
 }
@@ -23,11 +29,11 @@ export function inheritedFactsOf(last: RddNode): InheritedFacts {
 }
 
 function inherit(node: RddNode): InheritedFacts {
-  const { order, partitionCount } = factsOf(node);
+  const { order: own, partitionCount } = factsOf(node);
   const ofInputs = node.inputs.map((input) => nodeToFacts.get(input) as InheritedFacts);
-  const isSorted = order === "sorts" || (order === "keeps" && ofInputs.some((input) => input.isSorted));
-  if (partitionCount === "chosen") return { isSorted, countChosenAt: node.site };
-  if (partitionCount === "default") return { isSorted, countChosenAt: undefined };
+  const order = own === "keeps" ? (SORTED.find((it) => ofInputs.some((input) => input.order === it)) ?? "loses") : own;
+  if (partitionCount === "chosen") return { order, countChosenAt: node.site };
+  if (partitionCount === "default") return { order, countChosenAt: undefined };
   const counted = partitionCount === "ofFirstInput" ? ofInputs.slice(0, 1) : ofInputs;
-  return { isSorted, countChosenAt: counted.find((input) => input.countChosenAt !== undefined)?.countChosenAt };
+  return { order, countChosenAt: counted.find((input) => input.countChosenAt !== undefined)?.countChosenAt };
 }

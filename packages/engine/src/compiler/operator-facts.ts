@@ -23,8 +23,11 @@ export interface OperatorFacts {
    * - `borrowedRows`: a row may be valid only until the next is asked for, as with a generator that holds a resource.
    */
   readonly yields: "newRows" | "inputRows" | "sharedObjects" | "borrowedRows";
-  /** Whether its partitions are sorted, in which case `foreach` gets their rows in order. */
-  readonly order: "sorts" | "keeps" | "loses";
+  /**
+   * Whether its rows are sorted, in which case `foreach` gets them in order: within each partition after `sorts`, and across
+   * all partitions after `sortsAll`.
+   */
+  readonly order: "sorts" | "sortsAll" | "keeps" | "loses";
   /** Where its number of partitions comes from. One that the user has `chosen` limits the concurrency of later functions. */
   readonly partitionCount: "chosen" | "default" | "inherited" | "ofFirstInput";
   /** Returns the sentence that tells the user how to get `count` partitions here. By default, its input is asked. */
@@ -48,7 +51,21 @@ export interface OperatorFacts {
   readonly cost: "functions" | "program" | "asyncCalls" | "asyncBatches";
   /** @internal Where its rows have been unchanged before, and so have their column types from. */
   readonly rowsFrom: RowOrigin;
+  /** @internal Where the rows that it makes contain those of its inputs, if it only groups or pairs them. */
+  readonly layout?: RowLayout | undefined;
+  /** @internal Whether it keeps later calls from overlapping, so that `morePartitions` also helps calls that only wait. */
+  readonly ordersCalls?: boolean | undefined;
 }
+
+/** A tuple, a list of any length, or a row of an input. `part` selects the key or the value of that row. */
+export type RowLayout =
+  | readonly RowLayout[]
+  | { readonly each: RowLayout }
+  | { readonly input: number; readonly part?: 0 | 1 };
+
+export const KEY_OF_INPUT: RowLayout = { input: 0, part: 0 };
+export const ROWS_OF_TWO_INPUTS: RowLayout = [{ input: 0 }, { input: 1 }];
+export const LIST_OF_ROWS: RowLayout = { each: { input: 0 } };
 
 /**
  * - `nowhere`: it makes them.

@@ -171,7 +171,11 @@ export const ERRORS = {
   BLOCK_LOST: { blame: "engine", retry: true, doc: "A block was lost and cannot be recomputed." },
   BLOCK_CORRUPT: { blame: "environment", retry: true, doc: "A block's checksum does not match." },
   EXECUTOR_LOST: { blame: "environment", retry: true, doc: "An executor died, hung or disconnected." },
-  SLOT_LOST: { blame: "user", retry: true, doc: "A task's worker thread crashed or called process.exit." },
+  SLOT_LOST: {
+    blame: "user",
+    retry: true,
+    doc: "A task's worker thread crashed, had an uncaught error, or called process.exit. A local master retries only a crash by default.",
+  },
   TASK_TIMEOUT: { blame: "user", retry: true, doc: "A task ran for longer than `taskTimeoutMs`." },
   NO_EXECUTORS: { blame: "environment", retry: false, doc: "No executor could be started or kept running." },
   STAGE_ABORTED: { blame: "engine", retry: false, doc: "A stage failed too many times without making progress." },
@@ -332,6 +336,10 @@ export interface ErrorDetails {
   readonly operation?: string | undefined;
   /** @internal True if a retry cannot succeed, although errors with this code are normally retried. */
   readonly isPermanent?: boolean | undefined;
+  /** The other rows that were still running when the action gave up waiting for them. Their output may be incomplete. */
+  readonly cutOffRows?: string | undefined;
+  /** @internal True if user code has ended its thread, by `process.exit` or by an uncaught error. */
+  readonly isUserCrash?: boolean | undefined;
   /** @internal True if a call of an operator such as `mapAsync` has failed. */
   readonly isCall?: boolean | undefined;
   /** @internal True if several threads ran the functions of the failed stage. */
@@ -451,6 +459,6 @@ export interface FailedFetch {
 }
 
 /** Whether the user's own function has failed, rather than Volley, its readers and writers, or a machine. */
-export function isUserError({ code }: Pick<Failure, "code">): boolean {
-  return code === "USER_FUNCTION_FAILED" || code === "CALL_TIMED_OUT";
+export function isUserError({ code, details }: Pick<Failure, "code" | "details">): boolean {
+  return code === "USER_FUNCTION_FAILED" || code === "CALL_TIMED_OUT" || details.isUserCrash === true;
 }

@@ -14,18 +14,17 @@ export type Finding = [subject: string, keyToWarning: [key: string, warning: Tas
 interface TaskWarnings {
   warnings?: Map<string, WarningCode> | undefined;
   findings?: Findings | undefined;
-  sendWarning?(warning: TaskWarning): void;
 }
 
 /** The protocol's limits on the warnings of one task. */
 export const TASK_WARNINGS_MAX = 16;
-export const WARNING_LENGTH_MAX = 1000;
+export const WARNING_LENGTH_MAX = 2000;
 export const TASK_FINDINGS_MAX = 256;
 
 /**
  * Has the driver log a warning, unless a task of the context has already sent the same text. It is cheap enough to call for
  * every row. Outside a task, it does nothing. After 16 warnings, a task sends only those with a new code. Each has up to
- * 1,000 characters. If the option `warnings` makes it an error, the action fails when the task ends.
+ * 2,000 characters. If the option `warnings` makes it an error, the action fails when the task ends.
  *
  * @example warnOnce("LIBRARY_ADVICE", "the reader ignores the comments of this file")
  */
@@ -37,15 +36,6 @@ export function warnOnce(code: WarningCode, message: string): void {
   // The first warning of each code is always sent, because it may have to fail the action.
   if (io.warnings.size < TASK_WARNINGS_MAX || ![...io.warnings.values()].includes(code))
     io.warnings.set(message.slice(0, WARNING_LENGTH_MAX), code);
-}
-
-/** Like `warnOnce`, but the driver also gets the warning while the task is still running. */
-export function warnAtOnce(code: WarningCode, message: string): void {
-  const io = thread[RUNNING_TASK_IO];
-  const text = message.slice(0, WARNING_LENGTH_MAX);
-  if (io === undefined || io.warnings?.has(text) === true) return;
-  warnOnce(code, text);
-  io.sendWarning?.([text, code]);
 }
 
 /**

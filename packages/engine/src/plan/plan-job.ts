@@ -5,7 +5,7 @@
 
 import { isExchange, parentsFirst, stageNodes } from "../compiler/lineage-traversal.js";
 import type { Sink } from "../compiler/operator.js";
-import { operatorOf } from "../compiler/operator-registry.js";
+import { bindingsOf, factsOf, operatorOf } from "../compiler/operator-registry.js";
 import type { PipelineEnd } from "../compiler/pipeline-request.js";
 import type { PlanMetadata } from "../compiler/plan-metadata.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
@@ -118,6 +118,7 @@ function planStage(
       ...(allowsStealing && { sharesRowFunctions: true }),
       ...(randomStream !== undefined && { randomStream }),
       ...(metadata.numPartitions(root) === 1 && { hasOnePartition: true }),
+      ...(nodes.some(hasOpenCalls) && { hasOpenCalls: true }),
     },
     ...shuffle,
     parentShuffleIds: nodes
@@ -139,6 +140,14 @@ function planStage(
       return { operator: at.operator, place: at.place };
     },
   });
+}
+
+/** The function of a partition may fill a buffer and flush it at the end, and an asynchronous one may count its calls in flight. */
+function hasOpenCalls(node: RddNode): boolean {
+  const operator = operatorOf(node);
+  if (operator.shape !== "partition") return false;
+  const isOpen = operator.async === true || factsOf(node).yields === "borrowedRows";
+  return isOpen && bindingsOf(node).some((value) => typeof value === "function");
 }
 
 function isBarrier(node: RddNode): boolean {

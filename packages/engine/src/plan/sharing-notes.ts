@@ -60,6 +60,8 @@ export interface PartitionAdvice {
   readonly remedy: (count: number) => string;
   /** Set if a `flatMap` feeds another function, so that even a single row may be too much for one slot. */
   readonly afterFanOut: ((count: number) => string) | undefined;
+  /** Whether `remedy` also helps a stage whose calls only wait. */
+  readonly helpsWaiting?: boolean | undefined;
 }
 
 /**
@@ -75,6 +77,8 @@ export function partitionAdviceOf(
   const advise = adviser && factsOf(adviser).morePartitions;
   // These are bound, because a closure would keep the nodes alive.
   const remedy = advise === undefined ? defaultRemedy : remedyAt.bind(undefined, advise, adviser?.site);
+  if (adviser !== undefined && factsOf(adviser).ordersCalls === true)
+    return { remedy, afterFanOut: undefined, helpsWaiting: true };
   const fanOut = fanOutOf(nodes, hasRowAction);
   if (fanOut === undefined) return { remedy, afterFanOut: undefined };
   // A stream has no `repartition`, and its own remedy fits any place.

@@ -15,7 +15,7 @@ import {
 } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { addCounts } from "./key-value.js";
-import { warnIfCounting, warnIfZeroChangesResults } from "./merge-warnings.js";
+import { checkCounting, checkZero, refuseMerge } from "./merge-checks.js";
 import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -44,10 +44,11 @@ export abstract class Aggregating<T> extends RddBase {
       );
     requireActionOptions(options, "reduce");
     const site = new CallSite("reduce");
-    warnIfCounting(this.services, f, site);
+    const counting = checkCounting(this, f, site);
     const totals = concat<unknown>(
       await this.services.jobs.runJob({ node: this.node, sink: reduce(f), site, options }),
     );
+    refuseMerge(this.services, counting, totals);
     if (totals.length === 0)
       throwInvalidAt(
         site,
@@ -115,19 +116,24 @@ export abstract class Aggregating<T> extends RddBase {
 }
 
 async function aggregateRows(
-  { services, node }: RddBase,
+  rdd: RddBase,
   zero: unknown,
   seqOp: Merge,
   combOp: Merge,
   site: CallSite,
   options: ActionOptions | undefined,
 ): Promise<unknown> {
+  const { services, node } = rdd;
   const own = ownZero(zero, [seqOp, combOp]);
   // Copy the zero value now, like any captured value, so that later mutations have no effect.
   const start = checkedAt(site, () => services.cloneValue(own));
+  const isFold = site.operator === "fold";
+  const counting = isFold ? checkCounting(rdd, combOp, site) : undefined;
   const totals = concat<unknown>(await services.jobs.runJob({ node, sink: aggregate(own, seqOp), site, options }));
   const merge = onDriver(combOp, site);
-  if (site.operator === "fold" && !warnIfCounting(services, combOp, site))
-    warnIfZeroChangesResults(services, start, merge, totals, site);
+  // The only partition has begun with the zero, and so has the result of a loop.
+  if (isFold && totals.length === 1) return totals[0];
+  refuseMerge(services, counting, totals);
+  if (isFold && counting === undefined) checkZero(services, start, merge, totals, site);
   return totals.reduce(merge, start);
 }

@@ -2,12 +2,14 @@
 
 import { parseFunctionSource } from "../analysis/parse-function.js";
 import { isFunctionNode } from "../analysis/syntax.js";
+import { inheritedFactsOf } from "../compiler/inherited-facts.js";
 import { checkOptions, type OptionRule, SIGNAL_RULE } from "../lib/arguments/check-options.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import { checkedAt } from "../lib/call-sites/call-site-errors.js";
 import { isHttpUrl } from "../lib/files/locations.js";
 import { DELAY_MS_MAX, type RetryPolicy } from "../lib/retry.js";
 import type { RddNode } from "../lineage/node.js";
+import { inOrder } from "../operators/narrow/in-order.js";
 import { mapAsync } from "../operators/narrow/map-async.js";
 import { memoized } from "../operators/shuffle/memoize.js";
 import type { RateLimit } from "../runtime/calls/call-host.js";
@@ -18,8 +20,9 @@ import {
   requireFunction,
   requireInteger,
   throwInvalid,
+  throwInvalidAt,
 } from "./arguments.js";
-import { placeIfDriverRows } from "./driver-rows.js";
+import { driverRowsOf } from "./driver-rows.js";
 import type { RddBase } from "./rdd-base.js";
 
 /** High enough to hide a service's latency, but low enough not to overload it when many tasks run at once. */
@@ -55,7 +58,7 @@ export interface RateLimitOptions<T = unknown> {
 
 /** Options for the methods that take asynchronous functions. `T` is the row, and `E` is the result of `onError`. */
 export interface AsyncOptions<T = unknown, E = never> {
-  /** The maximum number of concurrent calls per task. Defaults to 8. */
+  /** The maximum number of concurrent calls per task. Defaults to 8, or for `foreachAsync` after a sort to one call in all. */
   readonly concurrency?: number | undefined;
   /** Repeats a failed call instead of its task. If the last attempt fails and there is no `onError`, the job fails. */
   readonly retry?: RetryOptions | undefined;
@@ -77,13 +80,22 @@ export interface AsyncOptions<T = unknown, E = never> {
    * Stores each successful result under its row's key in the directory `path`, on disk or in a cloud store. The function is never
    * called for a key that has a result, also in later runs. Keys are compared by value. By default, the whole row is
    * the key. A `key` must determine the result: the job fails if a reused result repeats a field of another row.
+   *
+   * If the function has changed since it stored results, the action fails. With a `revision`, the function is not compared,
+   * and only the results of that revision are used.
    */
-  readonly memoize?: { readonly path: string | URL; readonly key?: ((row: T) => unknown) | undefined } | undefined;
+  readonly memoize?:
+    | {
+        readonly path: string | URL;
+        readonly key?: ((row: T) => unknown) | undefined;
+        readonly revision?: string | number | undefined;
+      }
+    | undefined;
 }
 
 const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
 const COUNT: OptionRule = [(value) => Number.isSafeInteger(value) && (value as number) > 0, "a positive integer"];
-const COUNT_OR_INFINITY: OptionRule = [
+export const COUNT_OR_INFINITY: OptionRule = [
   (value) => value === Infinity || COUNT[0](value),
   "a positive integer or Infinity",
 ];
@@ -92,6 +104,7 @@ const DELAY: OptionRule = [
   `a number from 0 to ${DELAY_MS_MAX}`,
 ];
 const DURATION: OptionRule = [(value) => DELAY[0](value) && value !== 0, `a positive number up to ${DELAY_MS_MAX}`];
+const REVISION: OptionRule = [(value) => typeof value === "string" || Number.isFinite(value), "a string or a number"];
 const DIRECTORY: OptionRule = [
   (value) => (typeof value === "string" || value instanceof URL) && value !== "" && !isHttpUrl(String(value)),
   "the path of a directory or a URL such as s3://bucket/key",
@@ -124,7 +137,12 @@ export function requireAsyncOptions(options: AsyncOptions<never, unknown>, metho
       { required: ["calls", "perMs"] },
     );
   if (memoize !== undefined) {
-    checkOptions(memoize, `${method}: memoize`, { path: DIRECTORY, key: FUNCTION }, { required: ["path"] });
+    checkOptions(
+      memoize,
+      `${method}: memoize`,
+      { path: DIRECTORY, key: FUNCTION, revision: REVISION },
+      { required: ["path"] },
+    );
     if (memoize.key !== undefined) requireFunction(memoize.key, `${method}: memoize: key`);
   }
 }
@@ -177,14 +195,20 @@ export function callNode(
   const source = Function.prototype.toString.call(f);
   if (!source.includes("signal")) rejectIndexParameter(f, site.operator);
   const { maxConsecutiveFailures = CONSECUTIVE_FAILURES_DEFAULT, maxCalls = Infinity } = options;
-  const { concurrency = CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
+  const isSorted = kind === "foreach" && inheritedFactsOf(node).order === "sortsAll";
+  const { concurrency = isSorted ? 1 : CONCURRENCY_DEFAULT, retry, timeoutMs, rateLimit, onError, memoize } = options;
+  if (isSorted && memoize !== undefined && options.concurrency === undefined)
+    throwInvalidAt(
+      site,
+      `${site.operator} follows a sort, but memoize makes its calls in another order. If their order does not matter, pass concurrency: ${CONCURRENCY_DEFAULT}. Otherwise, remove memoize`,
+    );
   const limits = [...new Set([rateLimit ?? []].flat())].map(rateLimitOf);
   const settings: CallSettings = {
     ...{ kind, concurrency, chunkSize, timeoutMs, maxConsecutiveFailures },
     site: String(site),
-    hasOwnConcurrency: options.concurrency !== undefined,
+    hasOwnConcurrency: options.concurrency !== undefined || isSorted,
     takesSignal: takesSignal(f, source),
-    ...(kind === "foreach" && { watchedPlace: placeIfDriverRows(node, site) }),
+    ...(kind === "foreach" && { driverRows: driverRowsOf(node, site) }),
     hasOwnKey: memoize?.key !== undefined,
     budget: maxCalls === Infinity ? undefined : { operatorId: operatorIds++, maxCalls },
     retry: retry && retryPolicyOf(retry),
@@ -192,10 +216,14 @@ export function callNode(
     onError: onError as CallSettings["onError"],
   };
   const make = services.lineage.nodeFactoryAt(site);
-  if (memoize === undefined) return mapAsync(make, node, { f: f as never, settings });
+  if (memoize === undefined) {
+    const remedy = `concurrency: ${CONCURRENCY_DEFAULT}`;
+    const input = isSorted && concurrency === 1 ? inOrder(make, node, { numPartitions: 1, remedy }) : node;
+    return mapAsync(make, input, { f: f as never, settings });
+  }
   return memoized(make, node, memoize.key, {
     f: f as never,
     settings,
-    open: services.files.openMemo.bind(services.files, memoize.path, f, site),
+    open: services.files.openMemo.bind(services.files, memoize, f, site),
   });
 }

@@ -3,9 +3,11 @@
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { count } from "../operators/actions/count.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/narrow/map-partitions-async.js";
+import { watchedRows } from "../operators/narrow/watch-rows.js";
 import type { TaskContext } from "../runtime/task/task-context.js";
 import { requireActionOptions, requireAnyFunction, requireInteger, throwInvalid } from "./arguments.js";
 import { type AsyncOptions, callNode } from "./async-options.js";
+import { driverRowsOf } from "./driver-rows.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -80,7 +82,7 @@ export abstract class Async<T> extends RddBase {
 
   /**
    * Like `foreach`, but `f` may be asynchronous. It runs on the executors, and the action resolves when all calls have
-   * finished.
+   * finished. After `sortBy` or `sortByKey`, it gets one row at a time, in order, unless you pass a higher `concurrency`.
    *
    * This differs from Spark's foreachAsync, which is `foreach` returning a future. In Volley every action already
    * returns a promise.
@@ -149,7 +151,8 @@ export abstract class Async<T> extends RddBase {
       throwInvalid("foreachPartitionAsync takes an async function; use mapPartitionsAsync for a generator function");
     requireActionOptions(options, "foreachPartitionAsync");
     const site = new CallSite("foreachPartitionAsync");
-    const node = foreachPartitionAsync(this.services.lineage.nodeFactoryAt(site), this.node, f);
+    const make = this.services.lineage.nodeFactoryAt(site);
+    const node = foreachPartitionAsync(make, watchedRows(make, this.node, driverRowsOf(this.node, site)), f);
     await this.services.jobs.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 }

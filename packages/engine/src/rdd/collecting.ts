@@ -1,7 +1,8 @@
 /** Actions that return rows to the driver or pass them to a user function. */
 
 import type { Schema, Table } from "apache-arrow";
-import { checkOptions } from "../lib/arguments/check-options.js";
+import { inheritedFactsOf } from "../compiler/inherited-facts.js";
+import { checkOptions, SIGNAL_RULE } from "../lib/arguments/check-options.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
 import { joinArrays } from "../lib/join-arrays.js";
@@ -10,7 +11,9 @@ import { collect } from "../operators/actions/collect.js";
 import { count } from "../operators/actions/count.js";
 import { foreach } from "../operators/actions/foreach.js";
 import { take } from "../operators/actions/take.js";
+import { inOrder } from "../operators/narrow/in-order.js";
 import { onePerPartition } from "../operators/narrow/map-partitions.js";
+import { watchedRows } from "../operators/narrow/watch-rows.js";
 import {
   requireActionOptions,
   requireFunction,
@@ -19,7 +22,8 @@ import {
   throwInvalid,
   throwInvalidAt,
 } from "./arguments.js";
-import { placeIfDriverRows } from "./driver-rows.js";
+import { COUNT_OR_INFINITY } from "./async-options.js";
+import { driverRowsOf } from "./driver-rows.js";
 import type { RowSchema } from "./file-formats.js";
 import { iterate } from "./iterate.js";
 import { RddBase } from "./rdd-base.js";
@@ -29,6 +33,12 @@ import type { ActionOptions } from "./rdd-context.js";
 export interface ToArrowOptions extends ActionOptions {
   /** An Arrow schema, or a zod schema that also validates the rows. By default, types are inferred from all rows. */
   readonly schema?: Schema | RowSchema | undefined;
+}
+
+/** Options of `foreach`. */
+export interface ForeachOptions extends ActionOptions {
+  /** The most calls that may run at once. With 1, the rows come in order. Defaults to 1 after `sortBy` or `sortByKey`, and else to `Infinity`. */
+  readonly concurrency?: number | undefined;
 }
 
 /** Each round of `take` scans at most this multiple of the partitions scanned so far (as in Spark). */
@@ -195,18 +205,27 @@ export abstract class Collecting<T> extends RddBase {
   }
 
   /**
-   * Calls `f` for each row on the executors. Use accumulators to report results to the driver. After a sort, it gets the rows of
-   * each partition in order, one at a time. Otherwise, idle slots may call it for several rows of a partition at once.
+   * Calls `f` for each row on the executors. Use accumulators to report results to the driver. After `sortBy` or `sortByKey`, it
+   * gets one row at a time, in order, unless you pass `concurrency`. After a sort within partitions, that holds for each
+   * partition. Otherwise, idle slots may call it for several rows of a partition at once.
    *
    * @example const seen = vc.longAccumulator(); await rows.foreach(() => seen.add(1))
    * @see Spark's RDD.foreach
    */
-  async foreach(f: (row: T) => unknown, options?: ActionOptions): Promise<void> {
+  async foreach(f: (row: T) => unknown, options: ForeachOptions = {}): Promise<void> {
     requireRowFunction(f, "foreach");
-    requireActionOptions(options, "foreach");
+    checkOptions(options, "foreach", { signal: SIGNAL_RULE, concurrency: COUNT_OR_INFINITY });
     const site = new CallSite("foreach");
-    const sink = foreach(this.node, f, placeIfDriverRows(this.node, site));
-    await this.services.jobs.runJob({ node: this.node, sink, site, options, isFinal: true });
+    const { order } = inheritedFactsOf(this.node);
+    const { signal, concurrency = order === "sortsAll" ? 1 : undefined } = options;
+    const isLimited = concurrency !== undefined && concurrency !== Infinity;
+    const make = this.services.lineage.nodeFactoryAt(site);
+    const node = isLimited
+      ? inOrder(make, this.node, { numPartitions: concurrency, remedy: "concurrency: Infinity" })
+      : this.node;
+    const isInOrder = concurrency === undefined ? order === "sorts" : isLimited;
+    const sink = foreach({ f, driverRows: driverRowsOf(this.node, site) }, isInOrder);
+    await this.services.jobs.runJob({ node, sink, site, options: { signal }, isFinal: true });
   }
 
   /**
@@ -219,7 +238,8 @@ export abstract class Collecting<T> extends RddBase {
     requireFunction(f, "foreachPartition");
     requireActionOptions(options, "foreachPartition");
     const site = new CallSite("foreachPartition");
-    const node = onePerPartition(this.services.lineage.nodeFactoryAt(site), this.node, f);
+    const make = this.services.lineage.nodeFactoryAt(site);
+    const node = onePerPartition(make, watchedRows(make, this.node, driverRowsOf(this.node, site)), f);
     await this.services.jobs.runJob({ node, sink: count(), site, options, isFinal: true });
   }
 

@@ -5,7 +5,7 @@ import { combineByKey } from "../operators/shuffle/combine-by-key.js";
 import { groupByKey } from "../operators/shuffle/group-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
-import { warnIfCounting } from "./merge-warnings.js";
+import { checkCounting } from "./merge-checks.js";
 import { ownZero } from "./own-zero.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
@@ -38,9 +38,9 @@ export abstract class Combining<T> extends RddBase {
     requireFunction(f, "reduceByKey");
     rejectIndexParameter(f, "reduceByKey", 2);
     const partitioner = partitionerFor([baseOf(this)], by, "reduceByKey");
-    const aggregator = { create: undefined, mergeValue: f, mergeCombiners: f };
     const site = new CallSite("reduceByKey");
-    warnIfCounting(baseOf(this).services, f, site);
+    const refusal = checkCounting(this, f, site);
+    const aggregator = { create: undefined, mergeValue: f, mergeCombiners: f, ...(refusal && { refusal }) };
     return derive(this, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
   }
 
@@ -137,8 +137,15 @@ function foldIntoZero<U>(
   const partitioner = partitionerFor([baseOf(rdd)], by, method);
   const value = copyOfArgument(baseOf(rdd).services, ownZero(zero, [seqOp, combOp]));
   const site = new CallSite(method);
-  const hasWarned = warnIfCounting(baseOf(rdd).services, combOp, site);
-  const checksZero = method === "foldByKey" && !hasWarned;
-  const aggregator = { create: undefined, zero: { value }, checksZero, mergeValue: seqOp, mergeCombiners: combOp };
+  const refusal = checkCounting(baseOf(rdd), combOp, site);
+  const checksZero = method === "foldByKey";
+  const aggregator = {
+    create: undefined,
+    zero: { value },
+    checksZero,
+    mergeValue: seqOp,
+    mergeCombiners: combOp,
+    ...(refusal && { refusal }),
+  };
   return derive(rdd, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
 }

@@ -268,7 +268,11 @@ export interface FileServices {
   /** Implements `RDD.durable`, and resolves with the node that reads the directory. */
   durable(request: DurableRequest): Promise<RddNode>;
   /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */
-  openMemo(path: string | URL, f: unknown, site: CallSite): Promise<Memo>;
+  openMemo(
+    memoize: { readonly path: string | URL; readonly revision?: string | number | undefined },
+    f: unknown,
+    site: CallSite,
+  ): Promise<Memo>;
 }
 
 /** Adds the events of libraries to the application's log. */

@@ -14,7 +14,7 @@ import { type Fold, foldByPartition } from "../operators/shuffle/fold-by-partiti
 import { requireActionOptions, requireFunction, requireInteger, throwInvalidAt } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { estimatedPartitions } from "./default-partitioner.js";
-import { warnIfCounting } from "./merge-warnings.js";
+import { checkCounting, refuseMerge } from "./merge-checks.js";
 import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -45,12 +45,13 @@ export abstract class Tree<T> extends RddBase {
     requireInteger(depth, "treeReduce", "depth", 1, DEPTH_MAX);
     requireActionOptions(options, "treeReduce");
     const site = new CallSite("treeReduce");
-    warnIfCounting(this.services, f, site);
+    const counting = checkCounting(this, f, site);
     const make = this.services.lineage.nodeFactoryAt(site);
     const { node, isMerged } = buildMergeTree(make, this, depth, { f, zero: undefined }, { f, zero: undefined });
     const totals = concat<unknown>(
       await this.services.jobs.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
     );
+    refuseMerge(this.services, counting, totals);
     if (totals.length === 0)
       throwInvalidAt(
         site,

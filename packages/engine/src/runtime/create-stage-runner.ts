@@ -1,6 +1,7 @@
 /** Compiles a stage's pipelines once and runs its tasks. Every host runs tasks through this module. */
 
 import { type Envelope, openEnvelope } from "../closure/deserialize.js";
+import { SETUP_PREFIX } from "../closure/known-values.js";
 import type { DeserializeHost } from "../closure/types.js";
 import { originOf } from "../closure/value-origins.js";
 import { encodeRows } from "../columnar/block-writer.js";
@@ -97,7 +98,7 @@ export function createStageRunner(
           compiledOf,
           (id) => isolated(envelopeOf(id), io),
           numberGathers,
-          new StateWatch(io.now, spec.hasOnePartition === true),
+          new StateWatch(io, spec.hasOnePartition === true),
           setPartitionId,
           theft,
         ),
@@ -133,7 +134,9 @@ function prepareTask(
   theft: Theft | undefined,
 ): PreparedTask {
   io.checkConnection = watch.checkConnection;
-  io.progress.onTick = watch.onTick;
+  io.progress.onTick = () => io.checkCancelled();
+  io.loweredErrors = spec.environment?.loweredErrors;
+  if (spec.hasOpenCalls !== true) io.progress.onDoubledRows = watch.checkEarly;
   const enums = new EnumWatch();
   io.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
@@ -142,10 +145,12 @@ function prepareTask(
     watch.onBroadcast(id, copy);
   });
   io.countForBlock = (block) => handles.accumulators.countForBlock(block);
-  const deserializeHost: DeserializeHost = {
-    ...deserializeHostOf(host, handles, (id, made) => classes.register(id, made)),
-    captured,
+  const slotHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
+  const known = (name: string) => {
+    watch.usesSetups ||= name.startsWith(SETUP_PREFIX);
+    return slotHost.known(name);
   };
+  const deserializeHost: DeserializeHost = { ...slotHost, known, captured };
   const classes = new TaskClasses((classId) => {
     openEnvelope(io.readBlock({ kind: "class", classId })).deserialize([0], deserializeHost);
   }, numberGathers);
@@ -153,6 +158,7 @@ function prepareTask(
   let bindings = new TaskBindings(spec, envelopeOf, deserializeHost, watch.onVariable);
   const enterPartition = (partition: number) => {
     setPartitionId(partition);
+    watch.enterPartition();
     bindings = new TaskBindings(spec, envelopeOf, deserializeHost, watch.onVariable);
   };
   const pipelineAt = (index: number): PipelineSpec => {
@@ -184,7 +190,7 @@ function prepareTask(
       captured,
       accumulators,
       compute,
-      hasModifiedState: () => watch.hasChanges(),
+      hasModifiedState: () => io.hasEarlierVariables === true || watch.hasChanges(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);
@@ -236,15 +242,16 @@ function prepareTask(
     closeInputs: () => {
       for (const runtime of runtimes.values()) runtime.rows.borrowed.closeAll();
     },
-    warnOfChanges: () => {
-      enums.warnOfChanges();
-      watch.warnOfChanges();
+    checkState: () => {
+      enums.checkAtEnd(io);
+      watch.checkAtEnd();
     },
     outcome: (result) => {
       for (const runtime of runtimes.values()) runtime.inputs.commit();
       const updates = handles.accumulators
         .updates()
         .filter(([, , block]) => io.discardsAccumulators !== true || block !== undefined);
+      watch.releaseTables();
       return { ...outcomeOf(result), accumulators: updates.length === 0 ? undefined : encodeRows(updates, classes) };
     },
   };

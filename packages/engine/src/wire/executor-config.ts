@@ -102,7 +102,7 @@ export type ExecutorConfig = z.infer<typeof ExecutorConfigSchema>;
 
 export const ToExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("config"), config: ExecutorConfigSchema }),
-  z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096), timeoutMs: z.number().min(0).optional() }),
+  z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096) }),
   z.strictObject({ type: z.literal("leave") }),
   z.strictObject({ type: z.literal("outputWritten") }),
 ]);
@@ -111,7 +111,5 @@ export type ToExecutor = z.infer<typeof ToExecutorSchema>;
 export const FromExecutorSchema = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("failed"), code: z.enum(codes), message: z.string().max(1 << 16) }),
   z.strictObject({ type: z.literal("output"), chunks: z.array(OutputChunkSchema) }),
-  z.strictObject({ type: z.literal("draining") }),
-  z.strictObject({ type: z.literal("drained"), warnings: z.array(z.string()) }),
 ]);
 export type FromExecutor = z.infer<typeof FromExecutorSchema>;

@@ -15,7 +15,8 @@
  * - PUT /v1/outputs/:name: a map output from a decommissioning executor (body: a MapOutputIndex, whose byte length is
  *   the query parameter `index`, followed by the data)
  * - POST /v1/segments: SegmentsRequest -> the body described in segments-reply.ts (called by executors)
- * - POST /v1/stop: StopRequest -> StopReply
+ * - POST /v1/drain: DrainRequest -> DrainReply (before a stop, repeated until no work that tasks left is pending)
+ * - POST /v1/stop: StopRequest
  *
  * Driver routes (called by executors):
  * - POST /v1/register: RegisterRequest -> RegisterReply
@@ -36,7 +37,7 @@ import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX, STACK_FRAMES_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 51;
+export const WIRE_VERSION = 52;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 /** A report may have one further warning for each code. The limit is fixed, so that a new code does not change the protocol. */
@@ -65,6 +66,7 @@ export const BlockIdSchema = z.discriminatedUnion("kind", [
 
 const SourceLocationSchema = z.strictObject({ file: shortString, line: count, column: count });
 const DetailsSchema = z.strictObject({
+  warning: shortString.optional(),
   place: SourceLocationSchema.optional(),
   operator: shortString.optional(),
   site: count.optional(),
@@ -74,6 +76,8 @@ const DetailsSchema = z.strictObject({
   record: shortString.optional(),
   inputFile: shortString.optional(),
   isPermanent: z.boolean().optional(),
+  isUserCrash: z.boolean().optional(),
+  cutOffRows: shortString.optional(),
   isCall: z.boolean().optional(),
   isParallel: z.boolean().optional(),
   isOtherPlatform: z.boolean().optional(),
@@ -194,15 +198,18 @@ export const StageSpecSchema = z.strictObject({
   sharesRowFunctions: z.boolean().optional(),
   randomStream: count.optional(),
   hasOnePartition: z.boolean().optional(),
+  hasOpenCalls: z.boolean().optional(),
   bindings: z.array(z.tuple([count, count])),
   shuffleId: count.optional(),
   environment: z
     .strictObject({
       variables: z.record(z.string(), z.string()),
+      ofCaches: z.record(z.string(), z.record(z.string(), z.string())).optional(),
       workingDirectory: z.string().optional(),
       additions: count.optional(),
       setups: z.array(count).readonly().optional(),
-      restoresSharedData: z.boolean().optional(),
+      loweredErrors: z.array(warningCode).readonly().optional(),
+      rowGraceMs: count.optional(),
       recordsOutput: z.boolean().optional(),
       profile: z.boolean().optional(),
     })
@@ -294,7 +301,13 @@ export const LaunchRequestSchema = z.strictObject({
   forgetStages: z.array(count),
   forgetEnvelopes: z.array(count),
 });
-export const KillRequestSchema = z.strictObject({ epoch: count, taskIds: z.array(count), reason: shortString });
+export const KillRequestSchema = z.strictObject({
+  epoch: count,
+  taskIds: z.array(count),
+  reason: shortString,
+  /** Lets the rows that have begun end first. See `StageEnvironment.rowGraceMs`. */
+  isGraceful: z.boolean().optional(),
+});
 export const InspectRequestSchema = z.strictObject({
   epoch: count,
   taskId: count,
@@ -329,11 +342,19 @@ export const StopRequestSchema = z.strictObject({
   reason: shortString,
   /** Finish the running tasks and migrate the blocks first. */
   decommission: z.boolean().optional(),
-  /** Wait at most this long for work that tasks left pending, before replying. */
-  timeoutMs: count.optional(),
 });
-/** The warnings describe pending work that was cut off. */
-export const StopReplySchema = z.strictObject({ warnings: z.array(z.string()) });
+/** A failure of work that a task had left pending. `jobId` is the last job that its thread ran. */
+const LateFailureSchema = z.strictObject({ jobId: count, failure: FailureSchema });
+export type LateFailure = z.infer<typeof LateFailureSchema>;
+/** The executor replies when nothing is pending any more, or else after `waitMs`. */
+export const DrainRequestSchema = z.strictObject({ epoch: count, waitMs: count });
+export type DrainRequest = z.infer<typeof DrainRequestSchema>;
+/** It repeats the latest late failures, because the stop may overtake their report. */
+export const DrainReplySchema = z.strictObject({
+  pending: z.array(shortString),
+  lateFailures: z.array(LateFailureSchema),
+});
+export type DrainReply = z.infer<typeof DrainReplySchema>;
 
 export const RegisterRequestSchema = z.strictObject({
   wireVersion: count,
@@ -437,7 +458,6 @@ const TaskProgressSchema = z.strictObject({
   stalledMs: count,
   isWaiting: z.boolean(),
   slots: count,
-  warnings: z.array(taskWarning).max(TASK_WARNINGS_MAX).optional(),
 });
 export type TaskProgressReport = z.infer<typeof TaskProgressSchema>;
 export const ReportRequestSchema = z.strictObject({
@@ -465,6 +485,7 @@ export const ReportRequestSchema = z.strictObject({
   moved: z.array(OutputMoveSchema).optional(),
   released: z.array(LockReleaseSchema).optional(),
   progress: z.array(TaskProgressSchema).optional(),
+  lateFailures: z.array(LateFailureSchema).optional(),
   /** What tasks have printed since the last report, on a cluster host or if the stage asks for it. */
   output: z.string().optional(),
   /** The CPU profiles of the tasks that have ended since the last report. */
@@ -627,7 +648,6 @@ export type ThreadStack = z.infer<typeof ThreadStackSchema>;
 export type KillRequest = z.infer<typeof KillRequestSchema>;
 export type RemoveRequest = z.infer<typeof RemoveRequestSchema>;
 export type StopRequest = z.infer<typeof StopRequestSchema>;
-export type StopReply = z.infer<typeof StopReplySchema>;
 export type RegisterRequest = z.infer<typeof RegisterRequestSchema>;
 export type RegisterReply = z.infer<typeof RegisterReplySchema>;
 export type TaskEnd = z.infer<typeof TaskEndSchema>;

@@ -7,6 +7,7 @@ import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
 import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { afterRunningFor, isDebugged } from "../shared/debugging.js";
+import type { SlotCancellation } from "../slot/slot-cancellation.js";
 import type { AskDriver } from "./ask-driver.js";
 import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";
 import { TaskMemoStore } from "./task-memo-store.js";
@@ -16,7 +17,7 @@ const CLAIM_INTERVAL_MS = 100;
 /** Tasks replace `Math.random` with a seeded generator, whose sequence must not depend on retries. */
 const { random } = Math;
 
-type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject" | "cancellation">>;
+type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject">> & { readonly cancellation: SlotCancellation };
 
 export class TaskCalls {
   readonly #io: Io;
@@ -28,7 +29,7 @@ export class TaskCalls {
   }
 
   start(): CallSession {
-    const { signal } = this.#io.cancellation;
+    const { stopping: signal } = this.#io.cancellation;
     const waits = new Waits();
     let booking: Promise<void> = Promise.resolve();
     const close = () => {
@@ -43,7 +44,7 @@ export class TaskCalls {
       close,
       random,
       deadline,
-      signal,
+      signal: this.#io.cancellation.signal,
       retryAfterMs: (error) => retryAfterMsOf(error, Date.now()),
       spend: (operatorId, maxCalls) => this.#ask({ op: "spend", operatorId, maxCalls }).isGranted === true,
       reportFailures: (site, rows, error) => {

@@ -57,7 +57,8 @@ export class TaskMemoStore implements MemoStore {
 
   list(): void {
     const { names = [] } = this.#ask({ op: "listMemo", memoId: this.#memo.memoId, ...this.#range });
-    this.#files = names.flatMap((name) => parseMemoFile(name) ?? []);
+    const files = names.flatMap((name) => parseMemoFile(name) ?? []);
+    this.#files = files.filter(({ source }) => this.#memo.usedSources?.includes(source) ?? true);
   }
 
   averageBytes(): number | undefined {

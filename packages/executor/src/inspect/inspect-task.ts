@@ -15,7 +15,10 @@ import { ThreadSession } from "./thread-session.js";
 /** Below the limit of the wire schema. */
 const TEXT_LENGTH_MAX = 1_000;
 
-export async function inspectTask(pool: SlotPool, { taskId, wants }: InspectRequest): Promise<InspectReply> {
+export async function inspectTask(
+  pool: SlotPool,
+  { taskId, wants }: Omit<InspectRequest, "epoch">,
+): Promise<InspectReply> {
   // The user's own debugger has control of the threads.
   const threads = isDebugged() ? [] : pool.threadsOf(taskId);
   if (wants === "profile") return { stacks: [], profiles: await Promise.all(threads.map(profileOf)) };

@@ -13,6 +13,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import type {
   BlockChange,
+  LateFailure,
   LockRelease,
   OutputMove,
   ReportRequest,
@@ -85,6 +86,7 @@ export class Reporter {
   #released: LockRelease[] = [];
   readonly #profiles = new Map<number, CallTree>();
   #progress: TaskProgressReport[] = [];
+  #lateFailures: LateFailure[] = [];
   #output = "";
   readonly #outputLimiter = new OutputLimiter(OUTPUT_BURST);
   /** The limiter's clock, which stands still while too much output is waiting. */
@@ -167,6 +169,11 @@ export class Reporter {
     this.#flushSoon();
   }
 
+  failedLate(late: LateFailure): void {
+    this.#lateFailures.push(late);
+    this.#flushWithin(0);
+  }
+
   /** Output is sent no later than the end of the task that printed it. */
   output(text: string): void {
     if (this.#output.length < OUTPUT_BURST) this.#outputTime = performance.now();
@@ -245,9 +252,15 @@ export class Reporter {
 
   get #hasNews(): boolean {
     if (this.#onExitAcknowledged !== undefined || performance.now() >= this.#heartbeatDueMs) return true;
-    return [this.#tasks, this.#blocks, this.#moved, this.#released, this.#progress, this.#output].some(
-      ({ length }) => length > 0,
-    );
+    return [
+      this.#tasks,
+      this.#blocks,
+      this.#moved,
+      this.#released,
+      this.#progress,
+      this.#lateFailures,
+      this.#output,
+    ].some(({ length }) => length > 0);
   }
 
   #piggyback(report: Report | undefined): void {
@@ -282,6 +295,7 @@ export class Reporter {
       ...(this.#moved.length > 0 ? { moved: this.#moved } : {}),
       ...(this.#released.length > 0 ? { released: this.#released } : {}),
       ...(this.#progress.length > 0 ? { progress: this.#progress } : {}),
+      ...(this.#lateFailures.length > 0 ? { lateFailures: this.#lateFailures.splice(0) } : {}),
       ...(this.#output === "" ? {} : { output: this.#output }),
       ...(this.#profiles.size === 0
         ? {}

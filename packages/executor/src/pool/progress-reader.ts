@@ -1,4 +1,3 @@
-import { TASK_WARNINGS_MAX, type TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import { IDLE_SHARE_MAX } from "@volley/engine/runtime/stealing/offer-policy.js";
 import { PROGRESS, PROGRESS_CELLS, readProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
@@ -10,7 +9,6 @@ const NEARLY_ALL = 0.999;
 export class ProgressReader {
   readonly cells = new Float64Array(new SharedArrayBuffer(PROGRESS_CELLS * Float64Array.BYTES_PER_ELEMENT));
   #last = { taskId: -1, firstSeenMs: 0, firstIdleMs: 0, position: "", movedMs: 0 };
-  #warned = { taskId: -1, warnings: [] as TaskWarning[] };
   #reported = { taskId: -1, rowsDone: 0, share: undefined as number | undefined };
   readonly #idleMs: () => number;
 
@@ -29,10 +27,9 @@ export class ProgressReader {
     else if (this.#last.position !== position) this.#last = { ...this.#last, position, movedMs: nowMs };
   }
 
-  /** Every later report of the task has the warning, because a report that has not been sent is replaced by the next. */
-  addWarning(taskId: number, warning: TaskWarning): void {
-    if (this.#warned.taskId !== taskId) this.#warned = { taskId, warnings: [] };
-    if (this.#warned.warnings.length < TASK_WARNINGS_MAX) this.#warned.warnings.push(warning);
+  /** Makes the running task look for its cancellation before its next row. */
+  interrupt(): void {
+    this.cells[PROGRESS.tick] = performance.now();
   }
 
   /** Returns undefined for a task that has only just started, whose cells may still be those of the one before it. */
@@ -46,11 +43,10 @@ export class ProgressReader {
       slots,
       isWaiting,
       stalledMs: Math.round(nowMs - movedMs),
-      ...(this.#warned.taskId === taskId && { warnings: this.#warned.warnings }),
     };
   }
 
-  /** The size of an input is often an estimate, and rows are counted before the host knows that they are offered. */
+  /** The size of an input is often an estimate, and rows on their way to the host are briefly subtracted twice. */
   #risingProgress(taskId: number, offeredRows: number): ReturnType<typeof readProgress> {
     const progress = readProgress(this.cells, offeredRows);
     const last = this.#reported;

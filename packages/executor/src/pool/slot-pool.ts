@@ -1,19 +1,20 @@
 /**
  * Assigns tasks to slots and kills them. The pool owns all of the executor's worker threads.
  *
- * A thread in native code cannot be stopped, so killing a task escalates: first the cancellation flag, then
- * `terminate`, and if that does not return, `stuck`, which ends the process. A slot that exits for any reason is
+ * A thread in native code cannot be stopped, so killing a task escalates: after a failure, first time for the rows that have
+ * begun, then its signal, then `terminate`, and if that does not return, `stuck`, which ends the process. A slot that exits for any reason is
  * replaced, and its task fails.
  */
 
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
-import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import { type ErrorDetails, type Failure, VolleyError } from "@volley/engine/lib/errors.js";
+import { conditionError } from "@volley/engine/lib/warning-codes.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
 import { readProgress } from "@volley/engine/runtime/task/task-progress.js";
-import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
+import { ROW_GRACE_MS, type TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
-import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
+import type { LateFailure, TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { TaskTable } from "../core/task-table.js";
 import { failureOf } from "../shared/failure.js";
 import type { FromSlot, LocalInputBlocks, ServiceRequest, SlotReply, TaskSuccess } from "../shared/slot-messages.js";
@@ -41,6 +42,10 @@ export type TaskEnding =
 /** The interface through which the slot pool calls the executor. */
 export interface SlotPoolHost {
   taskEnded(task: TaskSpec, ending: TaskEnding): void;
+  /** Work that a task had left pending has failed, or has been cut off. */
+  failedLate(late: LateFailure): void;
+  /** Describes the rows that a task is running. */
+  rowsOf(taskId: number): Promise<string>;
   localInputBlocks(task: TaskSpec): LocalInputBlocks;
   serve(slotId: number, task: TaskSpec, request: ServiceRequest): SlotReply | Promise<SlotReply>;
   closeStream(slotId: number, stream: number): void;
@@ -85,6 +90,13 @@ const LEAVE_POLL_MS = 10;
 /** When the application stops, a task that is still running has this long to react to its cancellation. */
 const STOP_TASK_MS = 400;
 
+/** After its grace period, a row runs for this much longer, so that the driver can ask which row it is. */
+const INSPECTION_MS = 1_000;
+/** For each slot, so many replaced threads may be finishing the work that their tasks left pending. */
+const RETIRED_PER_SLOT = 4;
+const PILED_UP =
+  "the work that tasks leave pending piles up, so some of it was cut off. Await it in the task, with foreachAsync or mapAsync, and create clients and long-running programs in vc.setup";
+
 /** For each slot, offered rows may take this share of a heap, up to the given size. Their outputs may take as much. */
 const OFFERED_SHARE = 1 / 16;
 const OFFERED_MIB_MAX = 32;
@@ -98,6 +110,8 @@ interface Slot {
   task: TaskSpec | undefined;
   /** Set while the slot computes rows of `task`, which another slot owns. */
   theft?: Theft | undefined;
+  /** Set while it finishes rows of a theft whose task has failed or has been killed. */
+  hasStolenRows?: boolean;
   run: number;
   /** The task sent ahead while the slot was busy. The slot starts it without waiting for the main thread. */
   next: PipelinedTask | undefined;
@@ -115,14 +129,21 @@ export class SlotPool {
   readonly #programs: ProgramStore;
   readonly #tasks = new TaskTable();
   readonly #slots = new Map<number, Slot>();
+  /** The threads that have been replaced, and end when their pending work has. */
+  readonly #retired = new Set<SlotThread>();
+  /** The tasks that have ended, and are reported once the slots that stole their rows have too. */
+  readonly #taskIdToEnding = new Map<number, TaskEnding>();
   readonly #stealing: WorkStealing;
   readonly #settings = new ProcessSettings();
   readonly #timers = new Set<NodeJS.Timeout>();
   #host: SlotPoolHost | undefined;
   #failedStarts = 0;
+  /** It is the same for all stages, which may be forgotten before their tasks are killed. */
+  #rowGraceMs = ROW_GRACE_MS;
   #growScheduled = false;
   #ticker: NodeJS.Timeout | undefined;
   #stopped = false;
+  #drained: Promise<unknown> | undefined;
 
   /** Starts one thread immediately. It receives no tasks until `attach` is called. */
   constructor(options: SlotPoolOptions, programs: ProgramStore) {
@@ -144,7 +165,8 @@ export class SlotPool {
     this.#dispatch();
   }
 
-  kill(taskId: number, reason: string): void {
+  /** With `isGraceful`, the rows that have begun may end first. */
+  kill(taskId: number, reason: string, isGraceful = false): void {
     const state = this.#tasks.stateOf(taskId);
     if (state?.kind === "queued") {
       const task = this.#tasks.taskOf(taskId);
@@ -154,21 +176,35 @@ export class SlotPool {
       const slot = this.#slots.get(state.slotId) as Slot;
       if (state.kind === "ahead" && this.#reclaim(slot)) return this.kill(taskId, reason);
       this.#tasks.move(taskId, { ...state, kind: "stopping", reason });
-      this.#cancel(slot, state.run, reason);
-      this.#cancelThieves(taskId, reason);
+      const graceMs = isGraceful ? this.#rowGraceMs : 0;
+      this.#cancel(slot, state.run, reason, graceMs);
+      this.#cancelThieves(taskId, reason, graceMs);
+    } else if (!isGraceful) {
+      for (const slot of this.#slotsOf(taskId)) this.#cancel(slot, slot.run, reason, 0);
     }
   }
 
-  #cancel(slot: Slot, run: number, reason: string): void {
-    slot.thread.cancel(run);
-    this.#after(this.#options.killGraceMs, () => this.#terminateIfStillRunning(slot, run, reason));
+  #cancel(slot: Slot, run: number, reason: string, graceMs: number): void {
+    slot.thread.cancel(run, graceMs > 0);
+    const abort = () => slot.run === run && slot.task !== undefined && this.#cancel(slot, run, reason, 0);
+    if (graceMs > 0) this.#after(graceMs + INSPECTION_MS, abort);
+    else this.#after(this.#options.killGraceMs, () => this.#terminateIfStillRunning(slot, run, reason));
   }
 
-  #cancelThieves(taskId: number, reason: string): void {
+  #cancelThieves(taskId: number, reason: string, graceMs: number): void {
     for (const slotId of this.#stealing.withdraw(taskId)) {
       const slot = this.#slots.get(slotId);
-      if (slot !== undefined) this.#cancel(slot, slot.run, reason);
+      if (slot === undefined) continue;
+      slot.hasStolenRows = graceMs > 0;
+      this.#cancel(slot, slot.run, reason, graceMs);
     }
+  }
+
+  /** Returns the slot that owns a task, and those that are finishing its rows after it has been cancelled. */
+  #slotsOf(taskId: number): Slot[] {
+    return [...this.#slots.values()].filter(
+      ({ task, theft, hasStolenRows }) => task?.taskId === taskId && (theft === undefined || hasStolenRows === true),
+    );
   }
 
   /** Reports all tasks that have not started as killed, which returns them to the driver. */
@@ -208,16 +244,13 @@ export class SlotPool {
   }
 
   get taskIds(): number[] {
-    return this.#tasks.ids();
+    return [...this.#tasks.ids(), ...this.#taskIdToEnding.keys()];
   }
 
   /** Returns the threads that work for a task. While its rows are shared, the one with the oldest chunk comes first. */
   threadsOf(taskId: number): SlotThread[] {
     const computing = this.#stealing.statusOf(taskId).slotIds.flatMap((slotId) => this.#slots.get(slotId) ?? []);
-    const owners = [...this.#slots.values()].filter(
-      ({ task, theft }) => task?.taskId === taskId && theft === undefined,
-    );
-    return (computing.length > 0 ? computing : owners).map(({ thread }) => thread);
+    return (computing.length > 0 ? computing : this.#slotsOf(taskId)).map(({ thread }) => thread);
   }
 
   /** Returns the rows that all threads of a task have finished. */
@@ -238,12 +271,19 @@ export class SlotPool {
 
   /**
    * The first step of an orderly stop: cancels all tasks, then waits for the writes, requests and timers that tasks left
-   * pending. Resolves with a description of each thread's work that did not finish within `timeoutMs`.
+   * pending. Resolves with the kinds of work that have not finished within `waitMs`. A further call goes on waiting.
    */
-  async finishPendingWork(timeoutMs: number): Promise<string[]> {
+  async finishPendingWork(waitMs: number): Promise<string[]> {
+    this.#drained ??= this.#drain();
+    await Promise.race([this.#drained, new Promise<void>((resolve) => this.#after(waitMs, resolve))]);
+    const threads = [...this.#retired, ...Array.from(this.#slots.values(), ({ thread }) => thread)];
+    return [...new Set(threads.flatMap((thread) => thread.pendingWork))];
+  }
+
+  #drain(): Promise<unknown> {
     this.#stopped = true;
-    for (const taskId of this.#tasks.ids()) this.kill(taskId, "the application is stopping");
-    const unfinished = [...this.#slots.values()].map(async (slot) => {
+    for (const taskId of this.taskIds) this.kill(taskId, "the application is stopping");
+    const exits = [...this.#slots.values()].map(async (slot) => {
       if (slot.task !== undefined) {
         await new Promise<void>((resolve) => {
           slot.onTaskEnd = resolve;
@@ -251,17 +291,17 @@ export class SlotPool {
         });
       }
       // Pending work cannot be told apart from a task that ignores its cancellation.
-      if (slot.task !== undefined || slot.state === "ending") return undefined;
-      return slot.thread.finishPendingWork(timeoutMs);
+      if (slot.task === undefined && slot.state !== "ending") await slot.thread.exitWhenIdle();
     });
-    return (await Promise.all(unfinished)).filter((description) => description !== undefined);
+    return Promise.all([...exits, ...Array.from(this.#retired, (thread) => thread.exitWhenIdle())]);
   }
 
   async stop(): Promise<void> {
     this.#stopped = true;
     for (const timer of this.#timers) clearTimeout(timer);
     const why = failureOf(new VolleyError("EXECUTOR_LOST", "the executor is stopping"));
-    await Promise.all([...this.#slots.values()].map((slot) => this.#leave(slot, why)));
+    const retired = [...this.#retired].map((thread) => thread.terminate(why));
+    await Promise.all([...retired, ...[...this.#slots.values()].map((slot) => this.#leave(slot, why))]);
   }
 
   /**
@@ -283,19 +323,19 @@ export class SlotPool {
 
   #startSlot(): void {
     const events: SlotEvents = {
-      message: (thread, message) => this.#receive(this.#slots.get(thread.id) as Slot, message),
+      message: (_, message) => this.#receive(slot, message),
       call: (thread, request) => {
-        const slot = this.#slots.get(thread.id) as Slot;
         // A thread that is being terminated can still ask, but its task has ended and holds no locks any more.
         if (slot.task === undefined) throw new VolleyError("CANCELLED", "the task has ended");
         if (request.op === "stealing")
           return this.#stealing.serve(thread.id, slot.task, request.request).then((answer) => ({ answer }));
         return (this.#host as SlotPoolHost).serve(thread.id, slot.task, request);
       },
-      gone: (thread, failure) => this.#onThreadExit(this.#slots.get(thread.id) as Slot, failure),
+      gone: (thread, failure) => this.#retired.delete(thread) || this.#onThreadExit(slot, failure),
     };
     const thread = new SlotThread(this.#options, events);
-    this.#slots.set(thread.id, { thread, state: "starting", task: undefined, run: 0, next: undefined });
+    const slot: Slot = { thread, state: "starting", task: undefined, run: 0, next: undefined };
+    this.#slots.set(thread.id, slot);
   }
 
   #receive(slot: Slot, message: SlotMessage): void {
@@ -306,8 +346,6 @@ export class SlotPool {
         return this.#dispatch();
       case "closeStream":
         return this.#host?.closeStream(slot.thread.id, message.stream);
-      case "warned":
-        return slot.thread.progress.addWarning(message.taskId, message.warning);
       case "lostBlock":
         return this.#host?.lostBlock(message.name);
       case "profiled":
@@ -315,11 +353,11 @@ export class SlotPool {
       case "printed":
         return this.#host?.printed(message.text);
       case "exiting":
-        return;
+        return this.#reportIfLate(slot, message.failure);
       case "lateError":
         return this.#lateError(slot, message.failure);
       case "tainted":
-        return this.#tainted(slot, message.run, message.what);
+        return this.#tainted(slot, message);
       default:
         return this.#ended(slot, message);
     }
@@ -375,22 +413,41 @@ export class SlotPool {
     if (task === undefined) return;
     if (slot.theft !== undefined) return this.#endTheft(slot, slot.theft, ending);
     const isShared = this.#stealing.statusOf(task.taskId).thieves > 0;
-    this.#cancelThieves(task.taskId, "the task has ended");
     const wasCancelled = this.#tasks.stateOf(task.taskId)?.kind === "stopping";
+    this.#cancelThieves(task.taskId, "the task has ended", ending.outcome === "failed" ? this.#rowGraceMs : 0);
     slot.task = undefined;
     this.#tasks.move(task.taskId, { kind: "ended" });
     slot.onTaskEnd?.();
     this.#host?.release(slot.thread.id);
-    if (ending.outcome !== "failed") return this.#host?.taskEnded(task, ending);
     // An error from a cancelled task does not count as a failure.
-    if (wasCancelled) return this.#host?.taskEnded(task, { outcome: "killed" });
-    const details = { ...ending.failure.details, ...(isShared && { isParallel: true }) };
-    this.#host?.taskEnded(task, { ...ending, failure: { ...ending.failure, details } });
+    if (ending.outcome === "failed" && wasCancelled) this.#report(task, { outcome: "killed" });
+    else this.#report(task, isShared ? withDetails(ending, { isParallel: true }) : ending);
+  }
+
+  /** The driver lets an action reject once its tasks are reported, so the report waits for the rows that were stolen. */
+  #report(task: TaskSpec, ending: TaskEnding): void {
+    const { taskId } = task;
+    if (this.#slotsOf(taskId).length === 0) {
+      this.#taskIdToEnding.delete(taskId);
+      this.#host?.taskEnded(task, ending);
+      return;
+    }
+    if (this.#taskIdToEnding.has(taskId)) return;
+    this.#taskIdToEnding.set(taskId, ending);
+    if (ending.outcome !== "failed") return;
+    this.#after(this.#rowGraceMs, async () => {
+      const cutOffRows = this.#taskIdToEnding.has(taskId) ? await this.#host?.rowsOf(taskId) : undefined;
+      if (this.#taskIdToEnding.delete(taskId)) this.#host?.taskEnded(task, withDetails(ending, { cutOffRows }));
+    });
   }
 
   #endTheft(slot: Slot, theft: Theft, ending: TaskEnding): void {
+    const task = slot.task as TaskSpec;
     slot.task = undefined;
     slot.theft = undefined;
+    slot.hasStolenRows = false;
+    const ofOwner = this.#taskIdToEnding.get(task.taskId);
+    if (ofOwner !== undefined) this.#report(task, ofOwner);
     slot.onTaskEnd?.();
     this.#host?.release(slot.thread.id);
     this.#stealing.leave(slot.thread.id, theft, {
@@ -400,15 +457,22 @@ export class SlotPool {
   }
 
   #lateError(slot: Slot, failure: Failure): void {
-    if (slot.state === "ending") return;
+    if (slot.state === "ending" && !this.#retired.has(slot.thread)) return;
+    this.#reportIfLate(slot, failure);
     this.#finish(slot, { outcome: "failed", failure, runMs: 0 });
     this.#terminate(slot, failure);
   }
 
-  #tainted(slot: Slot, run: number, what: string): void {
+  /** A failure is also late if it only ends a theft, whose owner may never hear of it. */
+  #reportIfLate({ task, theft, thread }: Slot, failure: Failure): void {
+    if (task === undefined || (theft !== undefined && failure.details.isPermanent === true))
+      this.#host?.failedLate({ jobId: thread.jobId, failure });
+  }
+
+  #tainted(slot: Slot, { run, what, hasPendingWork }: FromSlot & { type: "tainted" }): void {
     if (slot.run !== run || slot.task === undefined) return;
     const task = slot.task;
-    slot.task = undefined;
+    if (slot.theft === undefined) slot.task = undefined;
     if (slot.theft !== undefined) {
       this.#endTheft(slot, slot.theft, { outcome: "killed" });
     } else if (this.#tasks.stateOf(task.taskId)?.kind === "stopping") {
@@ -417,8 +481,25 @@ export class SlotPool {
     } else {
       this.#tasks.requeueFirst(task.taskId);
     }
-    this.#terminate(slot, failureOf(new VolleyError("SLOT_LOST", `user code changed ${what}`)));
+    const why = failureOf(new VolleyError("SLOT_LOST", `user code changed ${what}`));
+    if (hasPendingWork) this.#retire(slot, why);
+    else this.#terminate(slot, why);
     this.#dispatch();
+  }
+
+  #retire(slot: Slot, why: Failure): void {
+    const { thread } = slot;
+    this.#requeueNext(slot, why);
+    slot.state = "ending";
+    this.#slots.delete(thread.id);
+    this.#retired.add(thread);
+    void thread.exitWhenIdle();
+    if (!this.#stopped) this.#startSlot();
+    const [oldest = thread] = this.#retired;
+    if (this.#retired.size <= RETIRED_PER_SLOT * this.#options.slots) return;
+    const failure = failureOf(conditionError("PENDING_WORK_CUT_OFF", PILED_UP));
+    this.#host?.failedLate({ jobId: thread.jobId, failure });
+    void oldest.terminate(failure);
   }
 
   #onThreadExit(slot: Slot, failure: Failure): void {
@@ -564,6 +645,7 @@ export class SlotPool {
   #adoptSettings(task: TaskSpec): boolean {
     const { environment } = this.#programs.stage(task.stageKey);
     if (environment === undefined) return true;
+    this.#rowGraceMs = environment.rowGraceMs ?? ROW_GRACE_MS;
     const isBusy = (slot: Slot) => slot.task !== undefined || slot.next !== undefined;
     if (this.#settings.conflictWith(environment) && [...this.#slots.values()].some(isBusy)) {
       this.#tasks.putBack(task.taskId);
@@ -603,4 +685,9 @@ export class SlotPool {
     clearTimeout(timer);
     this.#timers.delete(timer);
   }
+}
+
+function withDetails(ending: TaskEnding, details: ErrorDetails): TaskEnding {
+  if (ending.outcome !== "failed") return ending;
+  return { ...ending, failure: { ...ending.failure, details: { ...ending.failure.details, ...details } } };
 }

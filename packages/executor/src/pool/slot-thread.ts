@@ -25,6 +25,7 @@ import { ensureWorkingDirectory } from "../shared/working-directory.js";
 import { releaseExecutionMemory } from "../slot/slot-memory.js";
 import type { OutputRelay } from "./output-relay.js";
 import { ProgressReader } from "./progress-reader.js";
+import { UnfinishedLines } from "./unfinished-lines.js";
 
 export interface SlotOptions {
   /** The bundled entry point of a slot. */
@@ -47,7 +48,7 @@ export interface SlotOptions {
 /** The messages that a SlotThread does not handle itself. */
 export type SlotMessage = Exclude<
   FromSlot,
-  { type: "call" | "stillPending" | "childProcess" | "output" | "flushOutput" }
+  { type: "call" | "stillPending" | "childProcess" | "output" | "unfinishedLine" | "flushOutput" }
 >;
 
 export interface SlotEvents {
@@ -64,20 +65,23 @@ const EXEC_ARGV = ["--experimental-import-meta-resolve", "--disable-warning=Expe
 const OWN_ARGV = process.execArgv.filter((flag) => /^--(cpu-prof|experimental-(strip|transform)-types)/.test(flag));
 const isProfiled = OWN_ARGV.some((flag) => flag.startsWith("--cpu-prof"));
 
-/** How long a thread may take beyond the timeout to report what is pending, before it is considered blocked. */
-const PENDING_REPORT_MS = 500;
+/** A thread that has not said for this long what it is waiting for is considered blocked. */
+const PENDING_REPORT_MS = 150;
 
 let slots = 0;
 
 export class SlotThread {
   readonly id = ++slots;
   readonly progress = new ProgressReader(() => this.#worker.performance.eventLoopUtilization().idle);
+  /** The job of the last task that was sent. */
+  jobId = 0;
   readonly #worker: Worker;
   readonly #replyPort: MessagePort;
   readonly #control = new Int32Array(new SharedArrayBuffer(CONTROL_BYTES));
   readonly #memory: Int32Array;
   readonly #events: SlotEvents;
   readonly #output: OutputRelay | undefined;
+  readonly #lines = new UnfinishedLines((chunk) => this.#relay(chunk, 0));
   readonly #stagesSent = new Set<number>();
   readonly #envelopesSent = new Set<number>();
   /** The running processes that user code has started in this thread. */
@@ -89,7 +93,8 @@ export class SlotThread {
   #openCall: number | undefined;
   #exitFailure: Failure | undefined;
   #ended = false;
-  #onDrained: ((warning: string | undefined) => void) | undefined;
+  #exit: Promise<unknown> | undefined;
+  #lastPending = { resources: [] as readonly string[], atMs: 0 };
 
   constructor(options: SlotOptions, events: SlotEvents) {
     const { port1, port2 } = new MessageChannel();
@@ -144,6 +149,7 @@ export class SlotThread {
     theft?: Theft,
   ): number {
     const run = ++this.#run;
+    this.jobId = task.jobId;
     if (ahead) Atomics.store(this.#control, CONTROL.aheadRun, run);
     const envelopes: [number, Uint8Array][] = [];
     const stageIsNew = !this.#stagesSent.has(stage.stageKey);
@@ -205,9 +211,11 @@ export class SlotThread {
     return { ...sample, ageMs: now - this.#seenAt };
   }
 
-  /** Sets the task's cancellation flag and interrupts any call that it is blocked on. */
-  cancel(run: number): void {
+  /** Sets the task's cancellation flag and interrupts any call that it is blocked on. With `isGraceful`, its signal is not aborted yet. */
+  cancel(run: number, isGraceful = false): void {
+    Atomics.store(this.#control, CONTROL.gracefulRun, isGraceful ? run : 0);
     Atomics.store(this.#control, CONTROL.cancelledRun, run);
+    this.progress.interrupt();
     this.#post({ type: "cancel", run });
     if (this.#openCall === undefined) return;
     const failure = failureOf(new VolleyError("CANCELLED", "the task was cancelled"));
@@ -230,21 +238,20 @@ export class SlotThread {
     await this.#worker.terminate();
   }
 
-  /**
-   * Lets the work that tasks left pending run for at most `timeoutMs`. Resolves with undefined when the thread has
-   * finished it and exited, and otherwise with a description of what is unfinished.
-   */
-  async finishPendingWork(timeoutMs: number): Promise<string | undefined> {
-    if (this.#ended || this.#run === 0) return undefined;
-    const blocked = setTimeout(
-      () => this.#onDrained?.("a callback is blocking the thread"),
-      timeoutMs + PENDING_REPORT_MS,
-    );
-    const drained = new Promise<string | undefined>((resolve) => {
-      this.#onDrained = resolve;
-    });
-    this.#post({ type: "exitWhenIdle", timeoutMs });
-    return drained.finally(() => clearTimeout(blocked));
+  /** Resolves when the thread has finished the work that its tasks left pending, and has exited. */
+  async exitWhenIdle(): Promise<void> {
+    if (this.#ended || this.#run === 0) return;
+    if (this.#exit === undefined) this.#post({ type: "exitWhenIdle" });
+    this.#exit ??= new Promise((resolve) => this.#worker.once("exit", resolve));
+    await this.#exit;
+  }
+
+  /** Says what keeps the thread alive after `exitWhenIdle`. */
+  get pendingWork(): readonly string[] {
+    if (this.#ended || this.#exit === undefined) return [];
+    const { resources, atMs } = this.#lastPending;
+    if (performance.now() - atMs > PENDING_REPORT_MS) return ["a callback that is blocking its thread"];
+    return resources.length > 0 ? resources : ["background work"];
   }
 
   /** Stops a healthy slot. A profiled slot exits by itself after its task, or its profile would not be written. */
@@ -262,21 +269,23 @@ export class SlotThread {
 
   #receive(message: FromSlot): void {
     if (message.type === "call") return this.#serve(message.call, message.request);
-    if (message.type === "output") return this.#relay(message.chunk);
+    if (message.type === "output") return this.#relay(this.#lines.endWith(message.chunk), message.bytes);
+    if (message.type === "unfinishedLine") return this.#lines.add(message.chunk);
     if (message.type === "flushOutput") return this.#output?.flush();
     if (message.type === "childProcess") {
       if (message.isRunning) this.#childPids.add(message.pid);
       else this.#childPids.delete(message.pid);
       return;
     }
-    if (message.type === "stillPending")
-      return this.#onDrained?.(`still active: ${message.resources.join(", ") || "background work"}`);
+    if (message.type === "stillPending") {
+      this.#lastPending = { resources: message.resources, atMs: performance.now() };
+      return;
+    }
     if (message.type === "exiting" || message.type === "lateError") this.#exitFailure ??= message.failure;
     this.#events.message(this, message);
   }
 
-  #relay(chunk: OutputChunk): void {
-    const bytes = chunk.latin1.length;
+  #relay(chunk: OutputChunk, bytes: number): void {
     this.#output?.write(chunk, () => {
       Atomics.sub(this.#control, CONTROL.unwrittenBytes, bytes);
       Atomics.notify(this.#control, CONTROL.unwrittenBytes);
@@ -323,7 +332,6 @@ export class SlotThread {
     for (const pid of this.#childPids) killProcess(pid);
     releaseExecutionMemory(this.#control, this.#memory);
     const silent = new VolleyError("SLOT_LOST", `a worker thread ended with status ${code}`);
-    this.#onDrained?.(this.#exitFailure?.message);
     this.#events.gone(this, this.#exitFailure ?? failureOf(silent));
   }
 }

@@ -31,11 +31,7 @@ export class SlotChannel {
   }
 
   get cancelled(): boolean {
-    return this.isCancelled(this.#run);
-  }
-
-  isCancelled(run: number): boolean {
-    return this.#load(this.#control, CONTROL.cancelledRun) === run;
+    return this.#load(this.#control, CONTROL.cancelledRun) === this.#run;
   }
 
   checkCancelled(): void {

@@ -52,6 +52,8 @@ export const CONTROL = {
   hasCalledNative: 13,
   /** The bytes that the slot has printed and the driver has not written yet. The slot waits on this cell. */
   unwrittenBytes: 14,
+  /** The number of the cancelled run while the rows that it has begun may end, or 0. */
+  gracefulRun: 15,
 } as const;
 export const CONTROL_BYTES = 64;
 
@@ -133,10 +135,9 @@ export interface Cancel {
   readonly type: "cancel";
   readonly run: number;
 }
-/** The application is stopping: the thread exits when the work that its tasks left pending has finished. */
+/** The thread gets no further task, and exits when the work that its tasks left pending has finished. */
 export interface ExitWhenIdle {
   readonly type: "exitWhenIdle";
-  readonly timeoutMs: number;
 }
 export type ToSlot = RunTask | Cancel | ExitWhenIdle | ForgetPrograms | ForgetOutputs | ExitRequest;
 
@@ -149,7 +150,6 @@ export interface TaskSuccess {
   readonly keyTypes?: KeyType[] | undefined;
 }
 export type FromSlot =
-  | { readonly type: "warned"; readonly taskId: number; readonly warning: TaskWarning }
   | { readonly type: "ready" }
   | {
       readonly type: "succeeded";
@@ -167,8 +167,8 @@ export type FromSlot =
     }
   | { readonly type: "cancelled"; readonly run: number }
   /** The task did not run, because an earlier job modified this thread's intrinsics. It needs a fresh slot. */
-  | { readonly type: "tainted"; readonly run: number; readonly what: string }
-  /** The timeout of `exitWhenIdle` has passed, and these kinds of resources still keep the thread alive. */
+  | { readonly type: "tainted"; readonly run: number; readonly what: string; readonly hasPendingWork: boolean }
+  /** After `exitWhenIdle`, these kinds of resources still keep the thread alive. */
   | { readonly type: "stillPending"; readonly resources: readonly string[] }
   /** User code has started a process, or that process has ended. No reply is sent. */
   | { readonly type: "childProcess"; readonly pid: number; readonly isRunning: boolean }
@@ -179,8 +179,9 @@ export type FromSlot =
   | { readonly type: "call"; readonly call: number; readonly request: SlotRequest }
   /** On a cluster host, output of user code for the driver. No reply is sent. */
   | { readonly type: "printed"; readonly text: string }
-  /** On a local master, whole lines for the driver's stdout or stderr. See `CONTROL.unwrittenBytes`. */
-  | { readonly type: "output"; readonly chunk: OutputChunk }
+  /** On a local master, text that ends a line of the driver's stdout or stderr. It has added `bytes` to `CONTROL.unwrittenBytes`. */
+  | { readonly type: "output"; readonly chunk: OutputChunk; readonly bytes: number }
+  | { readonly type: "unfinishedLine"; readonly chunk: OutputChunk }
   /** The slot blocks until its output has been written. */
   | { readonly type: "flushOutput" }
   | { readonly type: "profiled"; readonly stageId: number; readonly nodes: readonly CallNode[] }

@@ -65,7 +65,19 @@ export class ThreadVariables {
   adopt(environment: StageEnvironment | undefined): void {
     if (environment === undefined || environment === this.#current) return;
     this.#current = environment;
-    const variables = { ...this.#hostVariables, ...environment.variables };
+    this.#assign({ ...this.#hostVariables, ...environment.variables });
+  }
+
+  /** See `TaskIo.useVariablesOf`. */
+  readonly useVariablesOf = (rddId: number): (() => void) | undefined => {
+    const earlier = this.#current?.ofCaches?.[rddId];
+    if (earlier === undefined) return undefined;
+    const present = { ...process.env };
+    this.#assign({ ...this.#hostVariables, ...earlier });
+    return () => this.#assign(present);
+  };
+
+  #assign(variables: NodeJS.ProcessEnv): void {
     const { env } = process;
     for (const name in env) {
       if (typeof variables[name] !== "string") delete env[name];

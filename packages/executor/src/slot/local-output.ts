@@ -35,7 +35,8 @@ const { add, load, wait } = Atomics;
 export class LocalOutput {
   readonly #control: Int32Array;
   readonly #post: (message: FromSlot) => void;
-  readonly #unfinishedLines = { stdout: "", stderr: "" };
+  /** What has been sent since the last line end. */
+  readonly #unfinishedBytes = { stdout: 0, stderr: 0 };
   #isInTask = false;
 
   constructor(control: Int32Array, post: (message: FromSlot) => void) {
@@ -56,8 +57,8 @@ export class LocalOutput {
   /** Returns when the driver has written everything, also an unfinished last line. */
   endTask(): void {
     this.#isInTask = false;
-    this.#send("stdout");
-    this.#send("stderr");
+    if (this.#unfinishedBytes.stdout > 0) this.#endLine("stdout", "");
+    if (this.#unfinishedBytes.stderr > 0) this.#endLine("stderr", "");
     this.awaitWritten();
   }
 
@@ -73,23 +74,22 @@ export class LocalOutput {
 
   #write(stream: StreamName, bytes: Buffer): void {
     const end = 1 + Math.max(bytes.lastIndexOf(NEWLINE), bytes.subarray(0, -1).lastIndexOf(RETURN));
-    if (end > 0) {
-      this.#unfinishedLines[stream] += bytes.toString("latin1", 0, end);
-      this.#send(stream);
+    if (end > 0) this.#endLine(stream, bytes.toString("latin1", 0, end));
+    if (end < bytes.length) {
+      this.#unfinishedBytes[stream] += bytes.length - end;
+      this.#post({ type: "unfinishedLine", chunk: { stream, latin1: bytes.toString("latin1", end) } });
     }
-    if (end < bytes.length) this.#unfinishedLines[stream] += bytes.toString("latin1", end);
     // A callback that prints after its task may be the last thing that the thread runs.
     if (!this.#isInTask) return this.endTask();
-    if (this.#unfinishedLines[stream].length >= LINE_BYTES_MAX) this.#send(stream);
+    if (this.#unfinishedBytes[stream] >= LINE_BYTES_MAX) this.#endLine(stream, "");
     this.awaitWritten(UNWRITTEN_BYTES_MAX);
   }
 
-  #send(stream: StreamName): void {
-    const latin1 = this.#unfinishedLines[stream];
-    if (latin1 === "") return;
-    this.#unfinishedLines[stream] = "";
-    add(this.#control, CONTROL.unwrittenBytes, latin1.length);
-    this.#post({ type: "output", chunk: { stream, latin1 } });
+  #endLine(stream: StreamName, latin1: string): void {
+    const bytes = this.#unfinishedBytes[stream] + latin1.length;
+    this.#unfinishedBytes[stream] = 0;
+    add(this.#control, CONTROL.unwrittenBytes, bytes);
+    this.#post({ type: "output", chunk: { stream, latin1 }, bytes });
   }
 }
 

@@ -9,7 +9,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
 import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
-import type { Findings, TaskWarning } from "@volley/engine/lib/task-warnings.js";
+import type { Findings } from "@volley/engine/lib/task-warnings.js";
 import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
@@ -65,6 +65,7 @@ export class SlotIo implements TaskIo {
   readonly executorId: string;
   inputFile: string | undefined;
   needsNewThread: boolean | undefined;
+  useVariablesOf: TaskIo["useVariablesOf"];
   warnings: Map<string, WarningCode> | undefined;
   findings: Findings | undefined;
   keyTypes: KeyType[] | undefined;
@@ -118,18 +119,13 @@ export class SlotIo implements TaskIo {
       slots: data.slots,
     });
     this.spills = new SpillHistory(task.spills);
-    const { run } = channel;
-    this.cancellation = new SlotCancellation(() => channel.isCancelled(run), data.control);
+    this.cancellation = new SlotCancellation(channel.run, data.control);
     this.#channel = channel;
     this.#outputs = outputs;
     this.#garbage = garbage;
     this.#inputBlocks = inputBlocks;
     this.#localDir = data.localDir;
     this.#isClusterHost = data.remoteRoot !== undefined;
-  }
-
-  sendWarning(warning: TaskWarning): void {
-    this.#channel.post({ type: "warned", taskId: this.taskId, warning });
   }
 
   readBlock(id: BlockId): Uint8Array {

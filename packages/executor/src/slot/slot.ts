@@ -10,11 +10,12 @@ import { parentPort, threadId, workerData } from "node:worker_threads";
 import { keepImplicitMethods, restoreImplicitMethods } from "@volley/engine/closure/implicit-methods.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { TASK_FINDINGS_MAX } from "@volley/engine/lib/task-warnings.js";
+import { TASK_FINDINGS_MAX, type TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
-import { releaseSlotResources } from "@volley/engine/runtime/slot/slot-resources.js";
+import { conditionError } from "@volley/engine/lib/warning-codes.js";
 import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot/slot-setups.js";
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/runtime/stage-runner.js";
+import { MODIFIED_EXIT_CODE } from "@volley/engine/runtime/task/state-messages.js";
 import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
@@ -41,7 +42,7 @@ import { forwardOutput, writeThrough } from "./console-output.js";
 import { watchIntrinsics } from "./intrinsics.js";
 import { LocalOutput } from "./local-output.js";
 import { OpenHandles } from "./open-handles.js";
-import { exitWhenIdle } from "./pending-work.js";
+import { PendingWork } from "./pending-work.js";
 import { RemoteCode } from "./remote-code.js";
 import { singleThreadAddonError } from "./single-thread-addon.js";
 import type { SlotCancellation } from "./slot-cancellation.js";
@@ -56,14 +57,13 @@ const CHECK_AFTER_MS = 1;
 const FEW_TASKS = 4;
 /** A cancelled task that ignores its signal for this long has its completion listeners run before it is terminated. */
 const ABANDON_AFTER_MS = 250;
-/** Before a thread with leaked handles is replaced, writes that no task has awaited get this long to finish. */
-const DRAIN_MS = 250;
 
 export function startSlot(createStageRunner: CreateStageRunner): void {
   const port = parentPort;
   assert(port !== null, `a slot is a worker thread (this is thread ${threadId})`);
   const post = port.postMessage.bind(port) as (message: FromSlot) => void;
   const data = workerData as SlotData;
+  const pendingWork = new PendingWork();
   const slot = new Slot(data, post, createStageRunner);
   if (data.terminals === undefined) {
     writeThrough();
@@ -79,8 +79,10 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
   refuseCapturedConnections((error) => abort(post, slot, error));
   port.on("message", (message: ToSlot) => {
     if (message.type !== "exitWhenIdle") return slot.receive(message);
-    void releaseSlotResources((key, error) => console.error(`Disposing of the slot resource "${key}" failed:`, error));
-    exitWhenIdle(port, message.timeoutMs, (resources) => post({ type: "stillPending", resources }));
+    process.once("beforeExit", () => {
+      if (takeExitCode()) abort(post, slot, conditionError("CAPTURE_MODIFIED", MODIFIED_EXIT_CODE));
+    });
+    void pendingWork.exitWhenIdle(port, (resources) => post({ type: "stillPending", resources }));
   });
   post({ type: "ready" });
 }
@@ -172,6 +174,7 @@ class Slot {
   #cancel(run: number): void {
     if (this.running?.run !== run) return;
     this.#cancellation?.poll();
+    if (this.#cancellation?.signal.aborted !== true) return;
     this.#setTimeout(() => {
       if (this.running?.run === run) this.#cancellation?.onAbandoned?.();
     }, ABANDON_AFTER_MS).unref();
@@ -207,9 +210,7 @@ class Slot {
     if (task.jobId !== this.#jobId && !this.#enterJob(task.jobId, run)) return false;
     if (this.#needsNewThread || this.#variables.needsNewThread(this.#stages.get(task.stageKey)?.environment)) {
       const what = this.#needsNewThread ? "the state of a library" : "the time zone";
-      this.#channel.post({ type: "tainted", run, what });
-      this.giveUp();
-      return false;
+      return this.#refuse(run, what);
     }
     this.#clearTimeout(this.#checkTimer);
     this.#isChecked = false;
@@ -220,15 +221,16 @@ class Slot {
   /** Called for a job's first task in this slot. Returns false if an earlier job has modified the intrinsics. */
   #enterJob(jobId: number, run: number): boolean {
     if (!this.#isChecked && this.#jobId !== -1) this.#checkIntrinsics();
-    const what = this.#changed;
-    if (what !== undefined) {
-      this.#channel.post({ type: "tainted", run, what });
-      this.giveUp();
-      return false;
-    }
+    if (this.#changed !== undefined) return this.#refuse(run, this.#changed);
     this.#jobId = jobId;
     this.#tasksOfJob = 0;
     return true;
+  }
+
+  #refuse(run: number, what: string): false {
+    this.#channel.post({ type: "tainted", run, what, hasPendingWork: this.hasPendingWork });
+    this.giveUp();
+    return false;
   }
 
   #checkIntrinsics(): void {
@@ -244,6 +246,7 @@ class Slot {
     const blocks = { outputs: this.#outputs, garbage: this.#garbage, inputBlocks: new Map(message.blocks) };
     const io = new SlotIo(this.#data, this.#channel, blocks, message.task);
     this.#cancellation = io.cancellation;
+    io.useVariablesOf = this.#variables.useVariablesOf;
     const startedAt = this.#now();
     const succeed = (outcome: TaskOutcome) =>
       this.#end(message, io, () => ({
@@ -305,8 +308,6 @@ class Slot {
   #end(message: RunTask, io: SlotIo, last: () => FromSlot): void {
     recordActivity();
     this.#needsNewThread ||= io.needsNewThread === true;
-    if (this.#stages.get(message.task.stageKey)?.environment?.restoresSharedData === true)
-      this.#needsNewThread ||= [...(io.warnings?.values() ?? [])].includes("SHARED_DATA_MODIFIED");
     let outcomeMessage: FromSlot;
     try {
       outcomeMessage = last();
@@ -328,10 +329,16 @@ class Slot {
 
   #checkHandles(message: RunTask, outcomeMessage: FromSlot): void {
     const hasPiledUp = this.#handles.afterTask();
-    const reported = withWarning(outcomeMessage, this.#handles.warning);
     this.#needsNewThread ||= hasPiledUp;
-    if (hasPiledUp) this.#setTimeout(() => this.#reportOutcome(message, reported), DRAIN_MS);
-    else this.#reportOutcome(message, reported);
+    const { warning } = this.#handles;
+    let reported = warning === undefined ? outcomeMessage : withWarning(outcomeMessage, [warning, "COSTLY_CAPTURE"]);
+    if (takeExitCode()) reported = withWarning(reported, [MODIFIED_EXIT_CODE, "CAPTURE_MODIFIED"]);
+    this.#reportOutcome(message, reported);
+  }
+
+  /** Whether the last task that has ended has left timers, requests or other work behind. */
+  get hasPendingWork(): boolean {
+    return this.#handles.hasAny;
   }
 
   /** Reports a task's outcome and starts the next task. */
@@ -390,11 +397,18 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
   };
 }
 
-function withWarning(message: FromSlot, warning: string | undefined): FromSlot {
-  if (warning === undefined || message.type !== "succeeded") return message;
+/** Returns whether user code has set a status for the process other than 0, and resets it. */
+function takeExitCode(): boolean {
+  const isSet = Number(process.exitCode ?? 0) !== 0;
+  if (isSet) process.exitCode = 0;
+  return isSet;
+}
+
+function withWarning(message: FromSlot, warning: TaskWarning): FromSlot {
+  if (message.type !== "succeeded") return message;
   return {
     ...message,
-    outcome: { ...message.outcome, warnings: [...(message.outcome.warnings ?? []), [warning, "COSTLY_CAPTURE"]] },
+    outcome: { ...message.outcome, warnings: [...(message.outcome.warnings ?? []), warning] },
   };
 }
 
@@ -411,9 +425,11 @@ function abort(post: (message: FromSlot) => void, slot: Slot, error: VolleyError
 
 /** Reports uncaught errors and user calls to process.exit to the main thread before the slot exits. */
 function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
+  // Repeating the running task would not repeat the work of earlier ones, which ends with the thread.
+  const details = () => ({ isUserCrash: true, isPermanent: slot.hasPendingWork });
   const late = (error: unknown) => {
     const message = `uncaught error: ${error instanceof Error ? error.message : String(error)}`;
-    abort(post, slot, new VolleyError("SLOT_LOST", message, { cause: error }));
+    abort(post, slot, new VolleyError("SLOT_LOST", message, { cause: error, details: details() }));
   };
   process.on("uncaughtException", late);
   process.on("unhandledRejection", late);
@@ -421,7 +437,10 @@ function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
   process.exit = ((code?: number) => {
     const exitCall = new Error("process.exit was called here");
     const status = Number(code ?? process.exitCode ?? 0);
-    const lost = new VolleyError("SLOT_LOST", `user code called process.exit(${status})`, { cause: exitCall });
+    const lost = new VolleyError("SLOT_LOST", `user code called process.exit(${status})`, {
+      cause: exitCall,
+      details: details(),
+    });
     slot.output.endTask();
     post({ type: "exiting", code: status, failure: failureOf(lost) });
     exit(code);

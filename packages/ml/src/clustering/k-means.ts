@@ -18,7 +18,7 @@ import { invalidOption, learnerColumns, matrix, numbers, parseParams, seed } fro
 import type { Column, FeatureModel, Stage } from "../model/types.js";
 import { cacheCompactDataset, type Dataset, expand } from "../tasks/dataset.js";
 import { aggregate } from "../tasks/kernel.js";
-import type { FitRun } from "../tasks/run.js";
+import { adviseMoreIterations, type FitRun } from "../tasks/run.js";
 import { parallelCenters, randomCenters } from "./initial-centers.js";
 import { assignRows } from "./nearest-center.js";
 
@@ -135,7 +135,8 @@ async function iterate(
   const [costFactor, maxSquaredMove] = isCosine ? [0.5, 2 * tol] : [1, tol ** 2];
   let numIter = 0;
   let trainingCost: number | undefined;
-  for (let isMoving = true; isMoving && numIter < maxIter; ) {
+  let isMoving = true;
+  while (isMoving && numIter < maxIter) {
     const { sizes, sums, cost } = await aggregate(run, blocks, assignRows, { centers, withSums: true });
     const moved = centers.map((center, index) => {
       if (sizes[index] === 0) return center;
@@ -147,6 +148,7 @@ async function iterate(
     trainingCost = cost;
     await run.report({ iteration: ++numIter, loss: costFactor * cost });
   }
+  if (isMoving) adviseMoreIterations(blocks, run, maxIter);
   const { sizes, cost } = await aggregate(run, blocks, assignRows, { centers, withSums: false });
   return {
     clusterCenters: centers.map((center) => expand(dataset, center)),

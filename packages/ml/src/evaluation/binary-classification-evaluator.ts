@@ -5,7 +5,7 @@ import { column, learnerColumns, parseParams, weightCol } from "../model/schemas
 import type { Column } from "../model/types.js";
 import { type Aggregator, aggregatePartitions, applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
 import { noRows, warn } from "../tasks/run.js";
-import { createEvaluator, type Evaluator } from "./evaluator.js";
+import { type ComputeMetric, createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** The parameters of `binaryClassificationEvaluator`. */
 export interface BinaryClassificationEvaluatorParams<
@@ -57,7 +57,7 @@ export function binaryClassificationEvaluator<
 ): NoInfer<Evaluator<Column<Label | Weight, Numeric> & ScoreColumn<Raw>>> {
   const settings = parseParams("binaryClassificationEvaluator", params, PARAMS);
   const { metricName } = settings;
-  return createEvaluator("binaryClassificationEvaluator", true, async (run, rows) => {
+  const compute: ComputeMetric = async (run, rows) => {
     const byScore = rows.map(withArgs(scoreRow, settings)).reduceByKey(addClassCounts);
     const descending = run.persist(byScore.sortByKey({ ascending: false }).values());
     // Each partition integrates its own part of the curve, which starts at the counts of the partitions before it.
@@ -69,7 +69,7 @@ export function binaryClassificationEvaluator<
     if (totals.includes(0)) {
       // Spark's result is the class that occurs.
       const only = Number(totals[0] === 0);
-      const problem = `the column "${settings.labelCol}" has only the class ${only}, so the result ${only} says nothing about the scores`;
+      const problem = `the column "${settings.labelCol}" has only the class ${only}, so the metric says nothing about the scores`;
       warn(
         rows,
         "METRIC_UNDEFINED",
@@ -79,7 +79,9 @@ export function binaryClassificationEvaluator<
       return only;
     }
     return sum(await applyKernel(run.name, descending, integrateCurve, { metricName, starts }).collect(run.action));
-  });
+  };
+  const scoredClass = metricName === "areaUnderROC" ? undefined : { labelCol: settings.labelCol, label: 1 };
+  return createEvaluator("binaryClassificationEvaluator", true, compute, scoredClass);
 }
 
 const isVector = (value: unknown): value is Vector => typeof value === "object" && value !== null;

@@ -20,13 +20,31 @@ export interface Evaluator<Input> {
   evaluate<Row extends Input>(rows: RddLike<Row>, options?: ActionOptions): Promise<number>;
 }
 
+export type ComputeMetric = (run: FitRun, rows: RDD<unknown>) => Promise<number>;
+
+/** The class that a metric is about, as a number in a column of labels. */
+export interface ScoredClass {
+  readonly labelCol: string;
+  readonly label: number;
+}
+
+const evaluatorToClass = new WeakMap<object, ScoredClass | undefined>();
+
+/** Returns undefined if the metric does not depend on how classes are numbered. */
+export function scoredClassOf(evaluator: object): ScoredClass | undefined {
+  return evaluatorToClass.get(evaluator);
+}
+
 export function createEvaluator<Input>(
   name: string,
   isLargerBetter: boolean,
-  compute: (run: FitRun, rows: RDD<unknown>) => Promise<number>,
+  compute: ComputeMetric,
+  scoredClass?: ScoredClass,
 ): Evaluator<Input> {
-  return withArgumentCheck<Evaluator<Input>>({
+  const evaluator = withArgumentCheck<Evaluator<Input>>({
     isLargerBetter,
     evaluate: (rows, options = {}) => startRun(`${name}.evaluate`, rows, options, compute),
   });
+  evaluatorToClass.set(evaluator, scoredClass);
+  return evaluator;
 }

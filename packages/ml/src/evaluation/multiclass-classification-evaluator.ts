@@ -6,7 +6,7 @@ import type { Column } from "../model/types.js";
 import { type Aggregator, aggregate } from "../tasks/kernel.js";
 import { noRows } from "../tasks/run.js";
 import { classMetrics, countConfusion } from "./class-metrics.js";
-import { createEvaluator, type Evaluator } from "./evaluator.js";
+import { type ComputeMetric, createEvaluator, type Evaluator } from "./evaluator.js";
 
 /** A metric of `multiclassClassificationEvaluator`. "f1" and the "weighted" metrics average the classes by their sizes. */
 export type MulticlassMetric =
@@ -86,7 +86,7 @@ export function multiclassClassificationEvaluator<
 > {
   const settings = parseParams("multiclassClassificationEvaluator", params, PARAMS);
   const { metricName, metricLabel } = settings;
-  return createEvaluator("multiclassClassificationEvaluator", metricName !== "logLoss", async (run, rows) => {
+  const compute: ComputeMetric = async (run, rows) => {
     if (metricName === "logLoss") {
       const [loss, weight] = await aggregate(run, rows, logLossSums, settings);
       if (weight === 0) throw noRows(run, settings.weightCol);
@@ -105,7 +105,9 @@ export function multiclassClassificationEvaluator<
       recallByLabel: recall[metricLabel] ?? 0,
       fMeasureByLabel: f1[metricLabel] ?? 0,
     }[metricName];
-  });
+  };
+  const scoredClass = metricName.endsWith("ByLabel") ? { labelCol: settings.labelCol, label: metricLabel } : undefined;
+  return createEvaluator("multiclassClassificationEvaluator", metricName !== "logLoss", compute, scoredClass);
 }
 
 /** Sums the weighted losses and the weights. */

@@ -4,12 +4,13 @@
  * rows are never rescaled and sparse rows stay sparse.
  */
 
+import type { RDD } from "volley";
 import { z } from "zod";
 import { type Evaluation, minimize } from "../math/minimize.js";
 import { fraction, supervisedColumns } from "../model/schemas.js";
 import type { LearnerParams } from "../model/types.js";
 import type { Dataset } from "../tasks/dataset.js";
-import { type FitRun, warn } from "../tasks/run.js";
+import { adviseMoreIterations, type FitRun, warn } from "../tasks/run.js";
 
 /** The parameters that linear and logistic regression share. */
 export interface LinearParams<
@@ -46,6 +47,8 @@ export type LinearSettings = z.output<z.ZodObject<typeof LINEAR_PARAMS>>;
 
 /** Weights are stored as one row per output, each with a coefficient per feature followed by the intercept. */
 export interface LinearProblem {
+  /** The training rows, whose context gets the advice. */
+  readonly rows: Pick<RDD<unknown>, "context">;
   /** Returns the mean loss and its gradient for the weights of the raw features. */
   readonly evaluate: (weights: Float64Array) => Evaluation | Promise<Evaluation>;
   readonly mean: readonly number[];
@@ -111,6 +114,7 @@ export async function fitElasticNet(
     start,
     l1: penalized.map((factor) => strength * elasticNetParam * factor),
     maxIter: settings.maxIter,
+    onUnconverged: () => adviseMoreIterations(problem.rows, run, settings.maxIter),
     tol: settings.tol,
     historySize,
     onIteration: (iteration, loss) => run.report({ iteration, loss: loss * outputScale ** 2 }),

@@ -62,6 +62,7 @@ async function fitWeights(run: FitRun, dataset: Dataset, settings: LinearSetting
   if (label.std === 0 && (settings.fitIntercept || label.mean === 0)) return [...zeros(size), label.mean];
   const correction = fullSize <= MAX_FEATURES_FOR_POPULATION_STD ? Math.sqrt(populationShare) : 1;
   const problem = {
+    rows: dataset.blocks,
     mean: features.mean,
     std: features.std.map((deviation) => deviation * correction),
     intercepts: [label.mean],

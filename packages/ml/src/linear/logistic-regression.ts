@@ -86,7 +86,10 @@ async function fitBinomial(run: FitRun, dataset: Dataset, settings: LinearSettin
   const logOdds = Math.log(positives / negatives);
   if (settings.fitIntercept && !Number.isFinite(logOdds)) return [[...zeros(dataset.size), logOdds]];
   const evaluate = (weights: Float64Array) => meanLoss(run, dataset, { loss: "logistic", weights });
-  return toRows(await fitElasticNet(run, settings, { ...dataset.features, evaluate, intercepts: [logOdds] }), 1);
+  return toRows(
+    await fitElasticNet(run, settings, { ...dataset.features, rows: dataset.blocks, evaluate, intercepts: [logOdds] }),
+    1,
+  );
 }
 
 async function fitMultinomial(run: FitRun, dataset: Dataset, settings: LinearSettings): Promise<number[][]> {
@@ -96,7 +99,7 @@ async function fitMultinomial(run: FitRun, dataset: Dataset, settings: LinearSet
     return counts.map((ofClass) => [...zeros(size), ofClass > 0 ? Infinity : 0]);
   const evaluate = (weights: Float64Array) => meanLoss(run, dataset, { loss: "softmax", weights });
   const intercepts = counts.map((ofClass) => Math.log1p((ofClass * dataset.count) / weight));
-  const problem = { ...dataset.features, evaluate, intercepts };
+  const problem = { ...dataset.features, rows: dataset.blocks, evaluate, intercepts };
   const weights = toRows(await fitElasticNet(run, settings, problem), counts.length);
 
   // Adding a constant to a weight of every class changes no probability. Like Spark, center those that are not penalized.

@@ -17,6 +17,8 @@ export interface Problem {
   /** The weight of each coordinate's absolute value in the objective. */
   readonly l1: Float64Array;
   readonly maxIter: number;
+  /** Called if the search ends at `maxIter`. */
+  readonly onUnconverged?: () => void;
   /** The search ends when the gradient, or the recent improvement, is this small relative to the loss. */
   readonly tol: number;
   /** The number of past steps from which the curvature is estimated. */
@@ -47,11 +49,15 @@ export async function minimize(problem: Problem): Promise<Float64Array> {
   let state = await stateAt(problem, problem.start);
   const history: Correction[] = [];
   const losses = [state.loss];
-  for (let iteration = 1; iteration <= problem.maxIter; iteration++) {
+  for (let iteration = 1; ; iteration++) {
     const slope = pseudoGradient(state, problem.l1);
     const tolerance = problem.tol * Math.abs(state.loss);
     if (Math.sqrt(innerProduct(slope, slope)) <= Math.max(tolerance, MIN_GRADIENT)) break;
     if ((losses.at(-1 - PROGRESS_WINDOW) ?? Infinity) - state.loss <= tolerance) break;
+    if (iteration > problem.maxIter) {
+      problem.onUnconverged?.();
+      break;
+    }
 
     let next = await lineSearch(problem, state, slope, searchDirection(slope, history));
     // A stale curvature estimate can point nowhere, so steepest descent gets a last try.

@@ -30,7 +30,7 @@ interface Join extends JoinSettings {
 const NAME = "approxSimilarityJoin";
 /** The mean number of rows in a full chunk. A row is sent once for each chunk of the other side. */
 const ROWS_PER_CHUNK = 512;
-/** A join warns if it may find a smaller share of the pairs at its threshold. */
+/** A join fails if it may find a smaller share of the pairs at its threshold. */
 const MIN_RECALL = 0.9;
 
 type Side = 0 | 1;
@@ -48,7 +48,7 @@ interface Member {
 
 export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinSettings): RDD<unknown> {
   const join: Join = { ...settings, isSelfJoin: a === b };
-  warnOfLowRecall(a, settings);
+  refuseLowRecall(a, settings);
   const ofSides = <T>(kernel: (args: Join & { side: Side }, emit: (item: T) => void) => Consumer<unknown>) =>
     a.context.union(
       (join.isSelfJoin ? [a] : [a, b]).map((rows, side) =>
@@ -64,13 +64,18 @@ export function similarityJoin(a: RDD<unknown>, b: RDD<unknown>, settings: JoinS
 }
 
 /** A user who sets `bandSize` has chosen the recall. Vectors of size 1 are the worst case of random projections. */
-function warnOfLowRecall(rows: RDD<unknown>, settings: JoinSettings): void {
+function refuseLowRecall(rows: RDD<unknown>, settings: JoinSettings): void {
   const { threshold, numHashTables, bandSize, bucketLength } = settings;
   const recall = recallOf(familyOf(settings).collisionProbability(threshold, 1), numHashTables, 1);
   if (bandSize !== undefined || recall >= MIN_RECALL) return;
   const problem = `it may find only ${Math.round(100 * recall)}% of the pairs near the threshold ${threshold}`;
   const options = bucketLength === undefined ? "numHashTables" : "bucketLength or numHashTables";
-  warn(rows, "LOW_RECALL", NAME, `${problem}; lower the threshold, or raise ${options}`);
+  warn(
+    rows,
+    "LOW_RECALL",
+    NAME,
+    `${problem}; lower the threshold, or raise ${options}. To accept that, pass bandSize: 1`,
+  );
 }
 
 /** The lowest bit is the side. Different vectors may share an id, which only adds candidates. */

@@ -36,7 +36,7 @@ export async function startRun<Row, T>(
   );
 }
 
-/** Logs that a result is probably not what the user expects. */
+/** Reports a condition, which throws if it is an error. */
 export function warn(
   { context }: Pick<RDD<unknown>, "context">,
   code: WarningCode,
@@ -44,6 +44,17 @@ export function warn(
   problem: string,
 ): void {
   postEvent(context, { kind: "warning", code, message: `${name}: ${problem}` });
+}
+
+export function adviseMoreIterations(rows: Pick<RDD<unknown>, "context">, run: FitRun, maxIter: number): void {
+  // With 0, the user has asked for the starting point.
+  if (maxIter > 0)
+    warn(
+      rows,
+      "NOT_CONVERGED",
+      run.name,
+      `it has not converged after maxIter (${maxIter}) iterations; raise maxIter, or tol`,
+    );
 }
 
 export function noRows(run: FitRun, weightCol?: string): VolleyError {

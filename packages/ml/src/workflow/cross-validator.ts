@@ -3,15 +3,15 @@ import { showValue } from "volley/internal";
 import { z } from "zod";
 import { asRow, type Numeric } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
-import type { Evaluator } from "../evaluation/evaluator.js";
+import { type Evaluator, scoredClassOf } from "../evaluation/evaluator.js";
 import { inheritFeatures } from "../model/column-features.js";
-import { defineModel, leavesOf } from "../model/kinds.js";
+import { defineModel, leavesOf, type ModelData } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";
 import { transformRows } from "../model/row-function.js";
 import { column, invalidOption, nestedModels, numbers, parseParams, seed } from "../model/schemas.js";
 import type { AnyStage, Column, ColumnsOf, CompositeModel, InputOf, ModelOf, Stage } from "../model/types.js";
 import { withArgs } from "../tasks/kernel.js";
-import { type FitRun, noRows } from "../tasks/run.js";
+import { type FitRun, noRows, warn } from "../tasks/run.js";
 import { featureNames } from "./feature-names.js";
 import { assignFolds } from "./folds.js";
 import type { NamedFeatures } from "./pipeline-types.js";
@@ -108,11 +108,37 @@ export function crossValidator<
     throw invalidOption("crossValidator", `estimator must return a stage, not ${showValue(stage)}`);
   });
   return createStage("crossValidator", async (run, rows) => {
-    const avgMetrics = await crossValidate(run, rows, candidates, settings);
+    const fit = fitterOf(run, settings.evaluator);
+    const avgMetrics = await crossValidate(run, rows, candidates, settings, fit);
     const sign = settings.evaluator.isLargerBetter ? 1 : -1;
     const best = argMax(avgMetrics.map((metric) => (Number.isNaN(metric) ? -Infinity : sign * metric)));
-    return model({ avgMetrics, bestParams: grid[best]!, stages: [await fitPart(run, candidates[best], rows)] });
+    return model({ avgMetrics, bestParams: grid[best]!, stages: [await fit(candidates[best], rows)] });
   });
+}
+
+type Fit = (stage: unknown, rows: RDD<unknown>) => Promise<ModelData>;
+
+/** `stringIndexer` numbers classes by their frequency, so in another fold the evaluator's number may be another class. */
+function fitterOf(run: FitRun, evaluator: object): Fit {
+  const scored = scoredClassOf(evaluator);
+  let first: string | undefined;
+  return async (stage, rows) => {
+    const fitted = await fitPart(run, stage, rows);
+    if (scored === undefined) return fitted;
+    const leaves = leavesOf(fitted) as (ModelData & { outputCol?: string; labels?: string[] })[];
+    const indexer = leaves.findLast(({ kind, outputCol }) => kind === "stringIndexer" && outputCol === scored.labelCol);
+    const name = indexer?.labels?.[scored.label];
+    first ??= name;
+    if (name === undefined || name === first) return fitted;
+    const problem = `the metric is that of the class ${scored.label} of "${scored.labelCol}", which is ${showValue(first)} for one fold's training rows and ${showValue(name)} for others`;
+    warn(
+      rows,
+      "METRIC_UNDEFINED",
+      run.name,
+      `${problem}; index the labels first: const indexed = (await stringIndexer({ ... }).fit(rows)).transform(rows)`,
+    );
+    return fitted;
+  };
 }
 
 function combinations(grid: Record<string, unknown[]>): Record<string, unknown>[] {
@@ -127,6 +153,7 @@ async function crossValidate(
   rows: RDD<unknown>,
   candidates: readonly unknown[],
   { evaluator, numFolds, foldCol, stratifyCol, seed }: Settings,
+  fit: Fit,
 ): Promise<number[]> {
   const assigned = await assignFolds(run, rows, { numFolds, foldCol, stratifyCol, seed });
   const sizes = await assigned.countByKey(run.action);
@@ -140,11 +167,20 @@ async function crossValidate(
     const select = (isHeldOut: boolean) =>
       inheritFeatures(assigned.filter(withArgs(isOnSide, { fold, isHeldOut })).values(), rows);
     for (const [index, stage] of candidates.entries()) {
-      const fitted = await fitPart(run, stage, select(false));
+      const fitted = await fit(stage, select(false));
       // The rows whose label training has skipped get a prediction too, but cannot be scored.
       const labels = leavesOf(fitted).flatMap(({ labelCol, weightCol }) => [labelCol ?? [], weightCol ?? []].flat());
       const scored = transformRows(fitted, select(true)).filter(withArgs(hasColumns, labels));
-      totals[index]! += await evaluator.evaluate(scored, run.action);
+      const metric = await evaluator.evaluate(scored, run.action);
+      totals[index]! += metric;
+      if (Number.isFinite(metric) || totals.some(Number.isFinite)) continue;
+      const problem = `the metric is ${metric} in fold ${fold}, and is not finite for any other candidate either, so none can be chosen`;
+      warn(
+        rows,
+        "METRIC_UNDEFINED",
+        run.name,
+        `${problem}; give that fold rows with different labels, by stratifyCol or foldCol, or use another metric`,
+      );
     }
   }
   await run.unpersist(assigned);

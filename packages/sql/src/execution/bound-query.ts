@@ -339,7 +339,7 @@ export class BoundQuery {
     );
     const rdd = runner.toRdd<T>(result.fragments, items, output);
     // The rows of a cache or of `rdd()` may reach a `foreach`.
-    if (keepsRdd && this.reasonToKeepOrder() !== undefined) declareFacts(rdd, { order: "sorts" });
+    if (keepsRdd && this.reasonToKeepOrder() !== undefined) declareFacts(rdd, { order: "sortsAll" });
     declareListings(rdd, this.#builder.listings(), await this.#builder.definitionOf(this.frame));
     const value = await site.attribute(() => use(rdd, taskCount(result)));
     if (runner.metricsOf() !== undefined) post(result);

@@ -58,7 +58,7 @@ export async function startCluster({
     }),
     stop: (reason) => {
       application.log("error", reason);
-      void started?.stop(reason);
+      started?.stop(reason).catch((error: Error) => application.log("error", error.message));
     },
     warn: (code, message) => started?.driver.warn(code, message),
     log: (level, message) => started?.driver.events.append({ kind: "log", level, message }),
@@ -68,7 +68,7 @@ export async function startCluster({
   const unguard = guardProcess({
     appName: options.appName,
     stop: async (reason, isSignal) => {
-      if (isSignal) cluster.stopTimeoutMs = 0;
+      if (isSignal) started?.driver.unfinished.drop();
       await (started === undefined ? backend?.stopAll(reason) : started.stop(reason));
     },
     killNow: () => {

@@ -928,9 +928,9 @@ export class VolleyContext {
 
   /**
    * Shuts down the executors and the server and removes all temporary files. Running jobs reject. Further calls wait
-   * for the same shutdown. Writes, requests and timers that tasks left pending get `stopTimeoutMs` (5 s by default) to
-   * finish first.
+   * for the same shutdown. It first waits for the writes, requests and timers that tasks left pending, as Node does.
    *
+   * @throws SLOT_LOST if such work has failed, or PENDING_WORK_CUT_OFF if it takes longer than a stated `stopTimeoutMs`
    * @example await vc.stop()
    * @see Spark's SparkContext.stop
    */

@@ -94,11 +94,6 @@ export type ProcessListener = Pick<ExecutorListener, "exited" | "failed">;
 export class ExecutorProcess {
   readonly #child: ChildProcess | ExecutorThread;
   readonly ended: Promise<void>;
-  /** Set when the executor has confirmed `stop`. Resolves when it no longer waits for pending work. */
-  drained: Promise<void> | undefined;
-  /** Describes the pending work that `stop` cut off. */
-  warnings: readonly string[] = [];
-  #onDrained: (() => void) | undefined;
   #watch: ProcessListener | undefined;
   /** How the process ended, kept in case it exits before `watch` is set. */
   #endedWith: ExecutorExit | undefined;
@@ -146,9 +141,8 @@ export class ExecutorProcess {
     else this.#send({ type: "config", config });
   }
 
-  /** Asks the executor to stop. With `timeoutMs`, it first waits at most that long for work that tasks left pending. */
-  stop(reason: string, timeoutMs?: number): void {
-    this.#send({ type: "stop", reason, timeoutMs });
+  stop(reason: string): void {
+    this.#send({ type: "stop", reason });
   }
 
   /** Decommissions the executor. Processes started by its tasks keep running until the tasks end. */
@@ -175,22 +169,14 @@ export class ExecutorProcess {
     if (!parsed.success) return;
     if (parsed.data.type === "failed") {
       this.#watch?.failed(parsed.data.code, parsed.data.message);
-    } else if (parsed.data.type === "output") {
-      void writeTaskOutput(parsed.data.chunks).then(() => this.#send({ type: "outputWritten" }));
-    } else if (parsed.data.type === "draining") {
-      this.drained = new Promise((resolve) => {
-        this.#onDrained = resolve;
-      });
     } else {
-      this.warnings = parsed.data.warnings;
-      this.#onDrained?.();
+      void writeTaskOutput(parsed.data.chunks).then(() => this.#send({ type: "outputWritten" }));
     }
   }
 
   #ended(death: ExecutorExit): void {
     if (this.#endedWith !== undefined) return;
     this.#endedWith = death;
-    this.#onDrained?.();
     this.#watch?.exited(death);
   }
 

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
-import { pendingWorkWarning } from "@volley/driver/runtime/executors/stop-executors.js";
+import { within } from "@volley/driver/runtime/executors/within.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
 import {
   applicationDirectoryName,
@@ -34,10 +34,6 @@ export interface LocalSourceOptions {
   readonly debug?: boolean | undefined;
   /** The directory in which the application directory is created. */
   readonly parentDir: string;
-  /** How long `stopAll` waits for work that tasks left pending. Without it, such work is cut off silently. */
-  readonly stopTimeoutMs?: number | undefined;
-  /** Called with a warning about pending work that `stopAll` cut off. */
-  readonly warn?: ((message: string) => void) | undefined;
 }
 
 export class LocalSource implements ClusterManager {
@@ -46,7 +42,6 @@ export class LocalSource implements ClusterManager {
   readonly #running = new Map<string, ExecutorProcess>();
   /** Prestarted processes that have not been configured yet. */
   readonly #waiting: ExecutorProcess[] = [];
-  #dropsPendingWork = false;
 
   /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
   constructor(options: LocalSourceOptions, prestarted: number) {
@@ -103,25 +98,11 @@ export class LocalSource implements ClusterManager {
     this.#running.get(executorId)?.killGroup();
   }
 
-  /** Makes `stopAll` skip the wait for pending work, as Node does when a signal ends a script. */
-  dropPendingWork(): void {
-    this.#dropsPendingWork = true;
-  }
-
   async stopAll(reason: string): Promise<void> {
     const all = this.#all();
-    const timeoutMs = this.#dropsPendingWork ? undefined : this.#options.stopTimeoutMs;
-    for (const each of all) each.stop(reason, timeoutMs);
+    for (const each of all) each.stop(reason);
     const gone = Promise.all(all.map((each) => each.ended));
-    let isGone = await within(gone, STOP_MS);
-    // Only executors that have confirmed the request get more time, so a frozen one does not delay the stop.
-    const draining = all.filter((each) => each.drained !== undefined);
-    if (!isGone && draining.length > 0) {
-      await within(Promise.all(draining.map((each) => each.drained)), (timeoutMs ?? 0) + STOP_MS);
-      await within(Promise.all(draining.map((each) => each.ended)), STOP_MS);
-      isGone = await within(gone, 0);
-    }
-    if (!isGone) {
+    if (!(await within(gone, STOP_MS))) {
       for (const each of this.#all()) each.terminate();
       if (!(await within(gone, TERMINATE_MS))) {
         for (const each of this.#all()) each.killGroup();
@@ -129,8 +110,6 @@ export class LocalSource implements ClusterManager {
       }
     }
     removeApplicationDirectory(this.directory);
-    const warnings = all.flatMap((each) => each.warnings);
-    if (warnings.length > 0) this.#options.warn?.(pendingWorkWarning(warnings, timeoutMs));
   }
 
   /** Synchronously kills the executors and removes the directory, for use at process exit. */
@@ -146,18 +125,5 @@ export class LocalSource implements ClusterManager {
 
   #all(): readonly ExecutorProcess[] {
     return [...this.#running.values(), ...this.#waiting];
-  }
-}
-
-/** Returns whether `work` finishes within `ms` milliseconds. */
-async function within(work: Promise<unknown>, ms: number): Promise<boolean> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<false>((resolve) => {
-    timer = setTimeout(resolve, ms, false);
-  });
-  try {
-    return await Promise.race([work.then(() => true), late]);
-  } finally {
-    clearTimeout(timer);
   }
 }

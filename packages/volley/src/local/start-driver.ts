@@ -20,7 +20,7 @@ const PROFILE_REPORT = "volley-report.html";
 export interface StartedDriver {
   readonly driver: Driver;
   readonly ui: UiServer | undefined;
-  /** Stops the driver, the executors and the UI. Idempotent. */
+  /** Stops the driver, the executors and the UI. Idempotent. The first call rejects if work that tasks left pending has failed. */
   stop(reason?: string): Promise<void>;
 }
 
@@ -50,6 +50,7 @@ export async function startDriver(
     unconfiguredPackages: options.unconfiguredPackages,
     profile: options.profile || options.profileFile !== undefined,
     seed: options.seed,
+    stopTimeoutMs: options.stopTimeoutMs,
     stores: storeOptions(options),
     lockTimeoutMs: options.lockTimeoutMs,
     storageRetryTimeoutMs: options.storageRetryTimeoutMs,
@@ -78,6 +79,8 @@ export async function startDriver(
       await driver.stop(reason);
       await Promise.all([ui?.close(), metrics?.close()]);
       stopped();
+      const lateError = driver.unfinished.takeLateError();
+      if (lateError !== undefined) throw lateError;
     },
   };
 }

@@ -51,8 +51,6 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
       tls,
       debug: options.debug,
       parentDir: options.localDir ?? tmpdir(),
-      stopTimeoutMs: options.stopTimeoutMs,
-      warn: (message) => local?.driver.warn("PENDING_WORK_CUT_OFF", message),
     },
     executors,
   );
@@ -60,7 +58,7 @@ export async function startLocal(start: StartLocalOptions): Promise<LocalDriver>
   const unguard = guardProcess({
     appName: options.appName,
     stop: async (reason, isSignal) => {
-      if (isSignal) source.dropPendingWork();
+      if (isSignal) local?.driver.unfinished.drop();
       if (local === undefined) source.killNow();
       else await (start.stop ?? local.stop)(reason);
     },

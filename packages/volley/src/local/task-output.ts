@@ -1,5 +1,7 @@
 /** Writes what the tasks of local executors print to the script's own stdout and stderr. */
 
+import { isUtf8 } from "node:buffer";
+import { Writable } from "node:stream";
 import { writeIgnoringErrors } from "@volley/driver/observe/write-stderr.js";
 import type { OutputChunk, Terminals } from "@volley/engine/wire/executor-config.js";
 
@@ -8,9 +10,17 @@ export function driverTerminals(): Terminals {
   return { stdout: sizeOf(process.stdout), stderr: sizeOf(process.stderr) };
 }
 
-/** Resolves when the chunks have been written in their order, or when their reader has gone. */
+/**
+ * Resolves when the chunks have been written in their order, or when their reader has gone. A notebook's kernel replaces
+ * `write` with a function that expects text and never calls back, so this waits only while the stream has a backlog.
+ */
 export async function writeTaskOutput(chunks: readonly OutputChunk[]): Promise<void> {
   for (const { stream, latin1 } of chunks) {
-    await new Promise<void>((resolve) => writeIgnoringErrors(process[stream], Buffer.from(latin1, "latin1"), resolve));
+    const target = process[stream];
+    const bytes = Buffer.from(latin1, "latin1");
+    if (bytes.length > 0) writeIgnoringErrors(target, isUtf8(bytes) ? bytes.toString() : bytes);
+    // The callback of an empty write follows those of all earlier ones.
+    if (target.writableLength > 0)
+      await new Promise((resolve) => Writable.prototype.write.call(target, "", "utf8", resolve));
   }
 }

@@ -90,7 +90,7 @@ function checkStatements(
       packages.restartWith([target, ...roots]);
     const doubt = doubtAbout(access);
     if (doubt === undefined) throw configurationError(lost, program);
-    warnOnce?.("DRIVER_ONLY_CHANGE", target, () => `${doubt}, ${configurationError(lost, program).message}`);
+    warnOnce?.("PACKAGE_NOT_CHECKED", target, () => `${doubt}, ${configurationError(lost, program).message}`);
   }
   const imported = program.loadedBy((text) => loads && sources.some((source) => source.includes(text))).packages;
   for (const root of new Set([...named, ...imported])) {

@@ -127,7 +127,7 @@ export function classFactory(request: ClassRequest): FactorySource {
   if (blocks !== "") edits.push({ start: closing, end: closing, text: blocks });
   const body = applyEdits(text, edits);
   const [open, close] = node.id === null ? anonymousClassWrapper(request.name) : ["(", ")"];
-  const image = `{quiet:$volleyQuiet,setPrivate:$volleySet,getPrivate:$volleyGet,setStaticPrivate:$volleySetStatic,nested:$volleyNested,setLate:$volleyLate,stamps:${outline.hasPrivateMembers},privateNames:${JSON.stringify(outline.privateFields)},made:`;
+  const image = `{quiet:$volleyQuiet,setPrivate:$volleySet,getPrivate:$volleyGet,setStaticPrivate:$volleySetStatic,getStaticPrivate:$volleyGetStatic,nested:$volleyNested,setLate:$volleyLate,stamps:${outline.hasPrivateMembers},privateNames:${JSON.stringify(outline.privateFields)},made:`;
   return assembleClass(request, { before: open, body, after: close }, image);
 }
 
@@ -149,7 +149,7 @@ function assembleClass(
   const lets = [...request.late, ...request.selfNames].map((name) => `let ${name};`).join("");
   const selves = request.selfNames.map((name) => `${name}=`).join("");
   const head =
-    `{"use strict";${lets}let $volleySet,$volleyGet,$volleySetStatic,$volleyNested;const $volleyQuiet={on:false};` +
+    `{"use strict";${lets}let $volleySet,$volleyGet,$volleySetStatic,$volleyGetStatic,$volleyNested;const $volleyQuiet={on:false};` +
     `const $volleyLate=${request.late.length === 0 ? "undefined" : `($v)=>{${late}}`};const $volleyClass=${selves}`;
   const wrapped = assemble(
     { early: request.early, late: [], selfNames: [], strict: false },
@@ -249,6 +249,10 @@ function setters(outline: ClassOutline): string {
       ? ""
       : `$volleySet=($o,$v)=>{${assign(outline.privateFields, "$o")}};$volleyGet=($o)=>[${read}];`;
   const statics = outline.staticPrivateFields;
-  const ofClass = statics.length === 0 ? "" : `$volleySetStatic=($v)=>{${assign(statics, "this")}};`;
+  const readStatic = statics.map((name) => `this.${name}`).join();
+  const ofClass =
+    statics.length === 0
+      ? ""
+      : `$volleySetStatic=($v)=>{${assign(statics, "this")}};$volleyGetStatic=()=>[${readStatic}];`;
   return own === "" && ofClass === "" ? "" : `;static{${own}${ofClass}}`;
 }

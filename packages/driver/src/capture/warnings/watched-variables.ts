@@ -7,7 +7,9 @@ import { types } from "node:util";
 import { isMutation } from "@volley/engine/analysis/function-analysis.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import type { WatchedVariable } from "@volley/engine/closure/envelope-format.js";
+import { isLoggerFile } from "@volley/engine/closure/value-origins.js";
 import { isPlainObject, isReference } from "@volley/engine/lib/values/plain-object.js";
+import { classOutline } from "../factories/class-source.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { Binding, FunctionCapture } from "../graph/function-capture.js";
@@ -42,7 +44,7 @@ export function watchedVariables(
   const ofProgram: ProgramFunction[] = [];
   for (const node of graph.nodes()) {
     const { fn } = node;
-    if (fn === undefined) continue;
+    if (fn === undefined || isLoggerFile(fn.definedAt.file)) continue;
     const bindings = fn.bindings.filter(({ value }) => graph.has(value));
     if (isOfProgram(fn)) {
       ofProgram.push({ node, fn });
@@ -84,11 +86,12 @@ export function watchedVariables(
     ...watched,
     ...(unnamed.packageNodes.length === 0 ? [] : [unnamed]),
     ...watchedGlobals(ofProgram, additions.get(globalThis) ?? [], graph),
+    ...unsentGlobals(ofProgram, graph),
     ...selfNamingFunctions(ofProgram, graph),
   ].slice(0, VARIABLES_MAX);
 }
 
-/** A warning names the variable that holds the broadcast instead. */
+/** A message names the variable that holds the broadcast instead. */
 const UNNAMED: WatchedVariable = {
   label: "",
   place: "",
@@ -111,13 +114,32 @@ function watchedGlobals(
   });
 }
 
-/** A function reaches its own properties through its name, which is not a captured variable. */
+/** The properties of the global object that functions name and that the driver lacks, as in `globalThis.seen ??= new Set()`. */
+function unsentGlobals(functions: readonly ProgramFunction[], graph: CaptureGraph): WatchedVariable[] {
+  return functions.flatMap(({ fn }) =>
+    ["globalThis", "global"]
+      .flatMap((name) => fn.analysis.free?.names.get(name) ?? [])
+      .flatMap(({ member, start }) => {
+        if (typeof member !== "string" || member in globalThis) return [];
+        const place = placeAt(fn, start);
+        return { ...UNNAMED, label: `\`globalThis.${member}\``, place, node: graph.numberOf(fn.fn), globalKey: member };
+      }),
+  );
+}
+
+/** A function reaches its own properties through its name, and a class its private ones through `this`. Neither is a captured variable. */
 function selfNamingFunctions(functions: readonly ProgramFunction[], graph: CaptureGraph): WatchedVariable[] {
   return functions.flatMap(({ fn }) => {
     const name = fn.analysis.parsed?.node.id?.name;
-    if (name === undefined || fn.text.indexOf(name) === fn.text.lastIndexOf(name)) return [];
-    return { ...UNNAMED, label: `\`${name}\``, place: placeAt(fn, 0), node: graph.numberOf(fn.fn) };
+    const namesItself = name !== undefined && fn.text.indexOf(name) !== fn.text.lastIndexOf(name);
+    if (!namesItself && !hasStaticPrivateFields(fn)) return [];
+    return { ...UNNAMED, label: `\`${name ?? fn.fn.name}\``, place: placeAt(fn, 0), node: graph.numberOf(fn.fn) };
   });
+}
+
+function hasStaticPrivateFields({ analysis, text }: FunctionCapture): boolean {
+  const isClass = analysis.parsed?.node.type.startsWith("Class") === true;
+  return isClass && classOutline(analysis, text).staticPrivateFields.length > 0;
 }
 
 /** The value of the program's variable through which a package's function was reached. */
@@ -180,11 +202,13 @@ function placeAt({ text, definedAt }: FunctionCapture, offset: number): string {
   return `${definedAt.file || "<anonymous>"}:${definedAt.line + lines.length}:${column + 1}`;
 }
 
-/** Maps the place at the end of a task's warning to the original source. Other warnings are returned as they are. */
-export function withOriginalPlace(warning: string): string {
-  const [, text, file = "", line, column] =
-    /^(a task (?:modifies|creates) .*?) \((.*):(\d+):(\d+)\)$/.exec(warning) ?? [];
-  if (text === undefined) return warning;
-  const place = mapPosition(file, Number(line), Number(column));
-  return `${text} (${place.file}:${place.line})`;
+/** Maps the place that ends the first line of a task's message to the original source. Other messages are returned as they are. */
+export function withOriginalPlace(message: string): string {
+  return message.replace(
+    /^(a task (?:modifies|creates) .*?) \((.*):(\d+):(\d+)\)(?=\n|$)/,
+    (_, text, file, line, column) => {
+      const place = mapPosition(file, Number(line), Number(column));
+      return `${text} (${place.file}:${place.line})`;
+    },
+  );
 }

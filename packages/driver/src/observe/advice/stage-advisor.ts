@@ -212,7 +212,8 @@ export class StageAdvisor {
     // A task that shares its rows can have all slots of its executor, however long they take to start.
     const usable = slots > 1 ? Math.max(...this.#slotsByExecutor.values()) : 1;
     taskIdToSlots.set(taskId, Math.max(usable, taskIdToSlots.get(taskId) ?? 1));
-    if (this.#running.size > 1 || isWaiting || PARTIAL_ACTION.test(site)) return;
+    const isHelped = !isWaiting || stage.plan?.partitionAdvice?.helpsWaiting === true;
+    if (this.#running.size > 1 || !isHelped || PARTIAL_ACTION.test(site)) return;
     const elapsedMs = timeMs - stalledMs - stage.firstReportMs;
     const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.lastingTasks);
     // A task offers no row before its first has finished, which may have loaded a model.

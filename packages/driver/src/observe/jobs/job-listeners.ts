@@ -38,8 +38,6 @@ export interface JobListener {
   onActionCalled?(site: CallSite): void;
   /** The variables of an action on `root` have been read. */
   onCaptured?(root: RddNode): void;
-  /** An environment variable that a cached RDD may read has changed since it was cached. */
-  onEnvironmentChanged?(node: RddNode, name: string): void;
   /** A checkpoint has replaced the rows of a node, and an RDD had been computed from other ones. */
   onRowsReplaced?(node: RddNode): void;
   onJobStart?(job: ObservedJob): JobHooks | undefined;
@@ -65,10 +63,6 @@ export class JobListeners implements Required<JobListener> {
 
   onCaptured(root: RddNode): void {
     for (const listener of this.#listeners) listener.onCaptured?.(root);
-  }
-
-  onEnvironmentChanged(node: RddNode, name: string): void {
-    for (const listener of this.#listeners) listener.onEnvironmentChanged?.(node, name);
   }
 
   onRowsReplaced(node: RddNode): void {

@@ -30,14 +30,6 @@ export class JobWarnings implements JobListener {
     }
   }
 
-  onEnvironmentChanged(node: RddNode, name: string): void {
-    this.#warnings.once(
-      "STALE_VARIABLES",
-      `process.env.${name} has changed since the RDD of ${node.site} was cached, and a partition that is computed again ` +
-        "would see the new value. Read it into a variable outside the function, or call unpersist()",
-    );
-  }
-
   onRowsReplaced(node: RddNode): void {
     this.#warnings.once(
       "STALE_VARIABLES",

@@ -28,6 +28,8 @@ export interface LinkHost extends LaunchPayloadHost {
   launchFailed(link: ExecutorLink, taskIds: readonly number[], error: VolleyError): void;
   /** Called when a kill or removal message could not be delivered. */
   messageFailed(link: ExecutorLink, what: string, error: VolleyError): void;
+  /** Whether a job has failed in a way that lets the rows end that its tasks have begun. */
+  letsRowsEnd(jobId: number): boolean;
   /** Called on an unexpected exception, which indicates a bug. */
   defect(error: unknown): void;
 }
@@ -255,8 +257,16 @@ export class ExecutorLink {
 
   async #sendKills(kills: readonly { readonly taskIds: readonly number[]; readonly reason: string }[]): Promise<void> {
     for (const { taskIds, reason } of kills) {
+      const isGraceful = taskIds.some((taskId) =>
+        this.#host.letsRowsEnd(this.taskDescriptions.get(taskId)?.jobId ?? -1),
+      );
       await this.#sendControlMessage("kill", () =>
-        this.client.kill({ epoch: this.identity.epoch, taskIds: [...taskIds], reason }),
+        this.client.kill({
+          epoch: this.identity.epoch,
+          taskIds: [...taskIds],
+          reason,
+          ...(isGraceful && { isGraceful }),
+        }),
       );
     }
   }

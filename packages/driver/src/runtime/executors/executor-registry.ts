@@ -258,19 +258,19 @@ export class ExecutorRegistry {
     link.close();
   }
 
-  /**
-   * Stops all executors. `remoteTimeoutMs` is set if they run on other hosts, and limits their wait for pending work.
-   * Returns their warnings about work that was cut off.
-   */
-  async stopAll(reason: string, remoteTimeoutMs?: number): Promise<readonly string[]> {
+  get isStopping(): boolean {
+    return this.#stopping;
+  }
+
+  /** Stops all executors, once `drain` has resolved. None starts from now on. `isRemote` is set if they run on other hosts. */
+  async stopAll(reason: string, isRemote: boolean, drain: () => Promise<void>): Promise<void> {
     this.#stopping = true;
     const { source } = this.#dependencies;
-    const isRemote = source === undefined || remoteTimeoutMs !== undefined;
-    const warnings = isRemote ? await stopExecutors(this.links(), reason, remoteTimeoutMs) : [];
+    await drain();
+    if (isRemote || source === undefined) await stopExecutors(this.links(), reason);
     await source?.stopAll(reason);
     for (const link of this.#links.values()) link.close();
     this.#links.clear();
-    return warnings;
   }
 }
 

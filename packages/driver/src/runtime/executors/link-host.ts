@@ -7,7 +7,7 @@ import { taskSpecOf } from "../task-spec-of.js";
 import type { LinkHost } from "./executor-link.js";
 import type { LaunchPayloadHost } from "./launch-payloads.js";
 
-export interface LinkHostDependencies extends Pick<LinkHost, "envelope" | "defect"> {
+export interface LinkHostDependencies extends Pick<LinkHost, "envelope" | "defect" | "letsRowsEnd"> {
   readonly core: SchedulerCore;
   readonly seed: number;
   /** A getter, because the services are constructed after the link host. */
@@ -23,6 +23,7 @@ export function createLinkHost({
   seed,
   services,
   defect,
+  letsRowsEnd,
   events,
   now,
   post,
@@ -31,6 +32,7 @@ export function createLinkHost({
   return {
     envelope,
     defect,
+    letsRowsEnd,
     taskSpec: (order, stage) => taskSpecOf(order, stage, seed),
     shuffleVersion: (shuffleId) => core.shuffleVersion(shuffleId),
     hasPendingTasks: () => core.hasPendingTasks,

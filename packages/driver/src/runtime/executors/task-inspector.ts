@@ -39,7 +39,7 @@ export class TaskInspector {
   /** Returns a task's row and stack as text without secrets, or undefined if it is not running or does not answer. */
   async describe(taskId: number): Promise<string | undefined> {
     const { mapLocation = (place) => place } = this.#options;
-    const parts = (await this.#stacksOf(taskId)).map((stack) => {
+    const parts = (await this.stacksOf(taskId)).map((stack) => {
       const head = withDetails([`The task ${activityOf(stack)}.`], stack);
       return `${head}\n${mapStack(stack.frames.join("\n"), mapLocation)}`.trimEnd();
     });
@@ -50,7 +50,7 @@ export class TaskInspector {
   async positionOf(taskId: number): Promise<Omit<Failure, "code"> | undefined> {
     // The error may end the process, so the profile must arrive before it.
     await this.saveProfile(taskId);
-    const stacks = await this.#stacksOf(taskId);
+    const stacks = await this.stacksOf(taskId);
     const stack = stacks.find(({ record }) => record !== undefined) ?? stacks[0];
     if (stack === undefined) return undefined;
     const { record, inputFile, frames } = stack;
@@ -76,7 +76,7 @@ export class TaskInspector {
     await Promise.all(this.#pendingProfiles);
   }
 
-  async #stacksOf(taskId: number): Promise<readonly ThreadStack[]> {
+  async stacksOf(taskId: number): Promise<readonly ThreadStack[]> {
     const reply =
       this.#taskIdToStacks.get(taskId) ?? this.#ask(taskId, "stack").finally(() => this.#taskIdToStacks.delete(taskId));
     this.#taskIdToStacks.set(taskId, reply);

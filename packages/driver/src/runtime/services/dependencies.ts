@@ -1,4 +1,5 @@
 import type { Warn } from "@volley/engine/lib/warning-codes.js";
+import type { LateFailure } from "@volley/engine/wire/messages.js";
 import type { EventLog } from "../../observe/event-log.js";
 import type { DriverBlocks } from "../blocks/driver-blocks.js";
 import type { QueuedEvent } from "../core-loop.js";
@@ -17,6 +18,7 @@ export interface ServicesDependencies {
   readonly warn: Warn;
   readonly now: () => number;
   readonly post: (events: readonly QueuedEvent[]) => void;
+  readonly failedLate: (late: LateFailure) => void;
   /** Whether an RDD is still persisted. */
   readonly mayHaveBlocks: (rddId: number) => boolean;
 }

@@ -7,7 +7,7 @@ import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StorageDirectory } from "@volley/engine/rdd/file-system.js";
-import type { HashRange } from "@volley/engine/runtime/calls/call-host.js";
+import type { HashRange, Memo } from "@volley/engine/runtime/calls/call-host.js";
 import type { CallsReply, CallsRequest } from "@volley/engine/wire/messages.js";
 import { claimDirectory, type DirectoryClaim } from "@volley/storage/claim-directory.js";
 import {
@@ -23,16 +23,17 @@ import type { Requester } from "./rate-limits.js";
 type MemoRequest = Extract<CallsRequest["request"], { memoId: number }>;
 
 interface MemoizedFunction {
-  /** The fingerprint of the function. */
-  readonly source: string;
+  /** The fingerprint of the function, or those that its revision stands for. */
+  readonly sources: readonly string[];
+  readonly hasRevision: boolean;
   readonly site: CallSite;
 }
 
 interface OpenMemo {
   readonly directory: StorageDirectory;
   readonly claim: DirectoryClaim;
-  /** The first operator of each function that has used the directory. */
-  readonly sourceToSite: Map<string, CallSite>;
+  /** The functions and revisions that have used the directory, each with its first operator. */
+  readonly keyToUse: Map<string, Pick<Memo, "usedSources"> & { readonly site: CallSite }>;
   /** Two tasks that worked on the same keys at once would both make their calls. */
   users: (HashRange & Requester)[];
   /** Requests run one at a time, because a listing during a removal could miss both a file and its replacement. */
@@ -48,9 +49,9 @@ export class Memos {
     this.#warn = warn;
   }
 
-  /** Takes over a directory until the application stops, and returns its id. */
-  async open(directory: StorageDirectory, memoized: MemoizedFunction): Promise<number> {
-    const { source, site } = memoized;
+  /** Takes over a directory until the application stops. Returns its id, and whose results the function may use. */
+  async open(directory: StorageDirectory, memoized: MemoizedFunction): Promise<Pick<Memo, "memoId" | "usedSources">> {
+    const { sources, site, hasRevision } = memoized;
     const { path } = directory;
     const opening = this.#pathToId.get(path) ?? this.#claim(directory);
     this.#pathToId.set(path, opening);
@@ -58,47 +59,54 @@ export class Memos {
       this.#pathToId.delete(path);
       throw error;
     });
-    const { sourceToSite } = this.#memos[memoId]!;
-    if (!sourceToSite.has(source)) {
-      const [other] = sourceToSite.values();
-      sourceToSite.set(source, site);
-      try {
-        // The other function may not have stored anything yet.
-        if (other !== undefined)
-          this.#warn(
-            "MEMO_OF_OTHER_FUNCTION",
-            `${other} and ${site} have different functions, but both store their results in ${path}, so each uses the results of the other. If the functions return different results, choose a new path for memoize`,
-          );
-        else await this.#reportStoredResults(directory, memoized);
-      } catch (error) {
-        // A warning that is an error must fail the next action too.
-        sourceToSite.delete(source);
-        throw error;
-      }
+    const { keyToUse } = this.#memos[memoId]!;
+    const key = `${hasRevision} ${sources}`;
+    const files = keyToUse.has(key) ? [] : await listFiles(directory);
+    if (!keyToUse.has(key)) {
+      const [other] = keyToUse.values();
+      const isShared = !hasRevision && this.#refuseOtherResults(path, memoized, files, other?.site);
+      if (!isShared) this.#reportReuse(path, memoized, files);
+      keyToUse.set(key, { site, usedSources: isShared ? undefined : sources });
     }
-    return memoId;
+    return { memoId, usedSources: keyToUse.get(key)?.usedSources };
   }
 
-  async #reportStoredResults(directory: StorageDirectory, { source, site }: MemoizedFunction): Promise<void> {
-    const { path } = directory;
-    const files = await listFiles(directory);
-    const count = files.reduce((sum, { results }) => sum + results, 0);
-    if (files.some((file) => file.source !== source))
-      this.#warn(
-        "MEMO_OF_OTHER_FUNCTION",
-        `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}. They are still used. If the function now returns other results, choose a new path for memoize`,
-      );
-    else if (count > 0)
-      this.#warn(
-        "RESULTS_REUSED",
-        `${site} reuses up to ${count} ${count === 1 ? "result" : "results"} of an earlier run from ${path}. Files and services that your functions read are not compared. To compute the results again, choose a new path for memoize`,
-      );
+  /** Returns true if there are results of other functions, and the option `warnings` lets this one use them. */
+  #refuseOtherResults(
+    path: string,
+    { sources, site }: MemoizedFunction,
+    files: readonly MemoFile[],
+    other?: CallSite,
+  ): boolean {
+    const stored = [...new Set(files.map(({ source }) => source))].sort();
+    // The other function may not have stored anything yet.
+    if (other === undefined && stored.every((source) => sources.includes(source))) return false;
+    const problem =
+      other === undefined || String(other) === String(site)
+        ? `the function passed to ${site}, or a function or value that it uses, has changed since results were stored in ${path}`
+        : `${other} and ${site} have different functions, but both store their results in ${path}`;
+    const adoption =
+      stored.length === 0 ? "" : ` To use the stored results all the same, pass revision: "${stored.join("+")}".`;
+    this.#warn(
+      "MEMO_OF_OTHER_FUNCTION",
+      `${problem}. If its results differ, add a new revision to memoize, such as revision: "2", or choose a new path.${adoption}`,
+    );
+    return true;
+  }
+
+  #reportReuse(path: string, { sources, site }: MemoizedFunction, files: readonly MemoFile[]): void {
+    const count = files.reduce((sum, { source, results }) => sum + (sources.includes(source) ? results : 0), 0);
+    if (count === 0) return;
+    this.#warn(
+      "RESULTS_REUSED",
+      `${site} reuses up to ${count} ${count === 1 ? "result" : "results"} of an earlier run from ${path}. Files and services that your functions read are not compared. To compute the results again, give memoize a new revision or path`,
+    );
   }
 
   async #claim(directory: StorageDirectory): Promise<number> {
     const claim = await claimDirectory(directory);
     if (claim === undefined) throw inUse(`another application is using ${directory.path}`);
-    return this.#memos.push({ directory, claim, sourceToSite: new Map(), users: [], queue: Promise.resolve() }) - 1;
+    return this.#memos.push({ directory, claim, keyToUse: new Map(), users: [], queue: Promise.resolve() }) - 1;
   }
 
   async serve(request: MemoRequest, task: Requester): Promise<CallsReply> {

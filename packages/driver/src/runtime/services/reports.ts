@@ -3,9 +3,7 @@ import { type CallNode, FRAME_TEXT_MAX } from "@volley/engine/lib/call-tree.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import type { LockRelease, ReportReply, ReportRequest, TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { mapPosition } from "../../capture/inspector/source-position.js";
-import { withOriginalPlace } from "../../capture/warnings/watched-variables.js";
 import type { CoreEvent } from "../../core/events.js";
-import { callbackFailed } from "../../errors/job-errors.js";
 import { HttpError } from "../../net/http-error.js";
 import type { PartitionLocks } from "../blocks/partition-locks.js";
 import type { QueuedEvent } from "../core-loop.js";
@@ -39,6 +37,7 @@ export class Reports {
         this.#dependencies.events.append({ kind: "stageProfile", stageId, nodes: nodes.map(inOriginalSource) });
       for (const progress of new Map(request.progress?.map((each) => [each.taskId, each])).values())
         this.#progressed(link, progress);
+      for (const late of request.lateFailures ?? []) this.#dependencies.failedLate(late);
       const events: QueuedEvent[] = [];
       // Queued first, so that tasks which the executor hands back from now on do not count as failures.
       if (request.leaving !== undefined)
@@ -70,18 +69,10 @@ export class Reports {
     return { epoch: link.identity.epoch, applicationId: config.applicationId };
   }
 
-  #progressed(link: ExecutorLink, { warnings = [], ...progress }: TaskProgressReport): void {
-    const { events, jobs } = this.#dependencies;
+  #progressed(link: ExecutorLink, progress: TaskProgressReport): void {
     const task = link.taskDescriptions.get(progress.taskId);
-    if (task === undefined) return;
-    events.append({ kind: "taskProgress", stageId: task.stageId, ...progress });
-    const job = jobs.get(task.jobId);
-    if (job === undefined) return;
-    try {
-      for (const [message, code] of warnings) job.options.onWarning?.(code, withOriginalPlace(message));
-    } catch (error) {
-      jobs.cancel(job, callbackFailed("a warning could not be reported", error));
-    }
+    if (task !== undefined)
+      this.#dependencies.events.append({ kind: "taskProgress", stageId: task.stageId, ...progress });
   }
 
   #printed(executorId: string, text: string): void {

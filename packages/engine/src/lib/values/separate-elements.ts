@@ -1,10 +1,17 @@
 import { membersOf } from "./captured-objects.js";
 import { isPlainObject, isReference } from "./plain-object.js";
 
-/** Whether the elements are plain data, and no object is part of two of them. A function then cannot tell them from copies. */
+/** Searching this many values takes about a tenth of a second. */
+const VALUES_MAX = 1_000_000;
+
+/**
+ * Whether the elements are plain data, and no object is part of two of them. A function then cannot tell them from copies.
+ * Returns false for elements that are too large to search.
+ */
 export function areSeparateData(elements: readonly unknown[]): boolean {
   const objectToElement = new Map<object, number>();
   const bufferToViews = new Map<ArrayBufferLike, ArrayBufferView[]>();
+  let valueCount = 0;
   for (let index = 0; index < elements.length; index++) {
     const found = [elements[index]];
     for (const value of found) {
@@ -16,7 +23,10 @@ export function areSeparateData(elements: readonly unknown[]): boolean {
         views.push(value);
         bufferToViews.set(value.buffer, views);
       }
-      for (const member of membersOf(value)) found.push(member);
+      for (const member of membersOf(value)) {
+        if (++valueCount > VALUES_MAX) return false;
+        if (isReference(member)) found.push(member);
+      }
     }
   }
   return ![...bufferToViews.values()].some(overlap);

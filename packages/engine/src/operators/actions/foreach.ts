@@ -1,19 +1,17 @@
 import { UNUSED } from "../../analysis/uses.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
-import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
 import type { Sink, SinkFragments, SinkOperator } from "../../compiler/operator.js";
-import type { RddNode } from "../../lineage/node.js";
+import type { DriverRows } from "../../runtime/task/row-watch.js";
 
 interface ForeachParams {
   readonly f: (row: never) => unknown;
-  /** The place of the action, if `f` must not modify its rows. See `watchRows`. */
-  readonly watchedPlace: string | undefined;
+  /** What `f` must not modify. */
+  readonly driverRows: DriverRows | undefined;
 }
 
 function emitCalls(e: OperatorEmitter<ForeachParams>): SinkFragments {
-  const { watchedPlace } = e.params;
-  if (watchedPlace !== undefined)
-    e.wrapBinding(0, (f) => `t.checks.watchRows(${f}, ${JSON.stringify(watchedPlace)}, t.io.now)`);
+  const { driverRows } = e.params;
+  if (driverRows !== undefined) e.wrapBinding(0, (f) => `t.checks.watchRows(${f}, ${JSON.stringify(driverRows)})`);
   return { lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" };
 }
 
@@ -33,8 +31,7 @@ const foreachOperator: SinkOperator<ForeachParams> = {
   emit: (e) => ({ ...emitCalls(e), use: UNUSED }),
 };
 
-/** Calls `f` for each row of `input` and returns no rows. If they are sorted, the calls of a partition keep that order. */
-export function foreach(input: RddNode, f: (row: never) => unknown, watchedPlace?: string): Sink<ForeachParams> {
-  const operator = inheritedFactsOf(input).isSorted ? foreachInOrderOperator : foreachOperator;
-  return { operator, params: { f, watchedPlace } };
+/** Calls `f` for each row, and returns no rows. With `isInOrder`, a task makes its calls one after the other. */
+export function foreach(params: ForeachParams, isInOrder: boolean): Sink<ForeachParams> {
+  return { operator: isInOrder ? foreachInOrderOperator : foreachOperator, params };
 }

@@ -1,5 +1,5 @@
 import { tuple, variable } from "../../compiler/ir/expression.js";
-import { ROW_FACTS } from "../../compiler/operator-facts.js";
+import { ROW_FACTS, ROWS_OF_TWO_INPUTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -7,7 +7,7 @@ const cartesianOperator = defineOperator<object>({
   kind: "cartesian",
   label: "CartesianRDD",
   shape: "partition",
-  facts: { ...ROW_FACTS, partitionsFrom: "mixed" },
+  facts: { ...ROW_FACTS, partitionsFrom: "mixed", layout: ROWS_OF_TWO_INPUTS },
   repeats: "row",
   rereadsPartitions: true,
   partitions: (node, metadata) => metadata.numPartitions(node.inputs[0]!) * metadata.numPartitions(node.inputs[1]!),

@@ -14,7 +14,7 @@ export interface CallParams {
 /** A rerun may change these settings, for example after a service has refused requests, and keep its results. */
 export const CALL_TUNING_FIELDS: readonly (keyof CallSettings)[] = [
   "site",
-  "watchedPlace",
+  "driverRows",
   "concurrency",
   "hasOwnConcurrency",
   "timeoutMs",

@@ -1,4 +1,4 @@
-import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
+import { LIST_OF_ROWS, PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 
@@ -38,7 +38,7 @@ const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
   shape: "partition",
-  facts: ROW_FACTS,
+  facts: { ...ROW_FACTS, layout: LIST_OF_ROWS },
   emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 

@@ -1,4 +1,4 @@
-import { ROW_FACTS } from "../../compiler/operator-facts.js";
+import { LIST_OF_ROWS, ROW_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { CountedInput } from "../../runtime/partitions/counted-rows.js";
@@ -26,7 +26,7 @@ const slidingOperator = defineOperator<SlidingParams>({
   kind: "sliding",
   label: "SlidingRDD",
   shape: "partition",
-  facts: { ...ROW_FACTS, partitionsFrom: "mixed" },
+  facts: { ...ROW_FACTS, partitionsFrom: "mixed", layout: LIST_OF_ROWS },
   repeats: "row",
   countsInput: true,
   bindings: ({ size, step }) => [size, step],

@@ -1,5 +1,5 @@
 import { tuple } from "../../compiler/ir/expression.js";
-import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
+import { PARTITION_FUNCTION_FACTS, ROW_FACTS, ROWS_OF_TWO_INPUTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { PlanMetadata } from "../../compiler/plan-metadata.js";
 import { VolleyError } from "../../lib/errors.js";
@@ -44,7 +44,7 @@ const zipOperator = defineOperator<object>({
   kind: "zip",
   label: labelOfZip,
   shape: "partition",
-  facts: ROW_FACTS,
+  facts: { ...ROW_FACTS, layout: ROWS_OF_TWO_INPUTS },
   partitions: sharedPartitions,
   inputs: (node, partition) => node.inputs.map((_, input) => [{ input, partition }]),
   emit(e, next) {

@@ -7,7 +7,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, PartitionOperator } from "../../compiler/operator.js";
-import { GROUPING_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
+import { GROUPING_FACTS, KEY_OF_INPUT, ROW_FACTS, type RowLayout } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import { HashPartitioner, type Partitioner } from "../../lineage/partitioner.js";
@@ -47,7 +47,10 @@ const cogroupOperator = defineOperator<CogroupParams>({
   kind: "cogroup",
   label: "CoGroupedRDD",
   shape: "partition",
-  facts: GROUPING_FACTS,
+  facts: (node) => ({
+    ...GROUPING_FACTS,
+    layout: [KEY_OF_INPUT, node.inputs.map((_, input) => ({ each: { input, part: 1 } }))],
+  }),
   partitions,
   inputs,
   emit: (e, next) =>
@@ -62,11 +65,19 @@ interface JoinSides {
 
 type JoinParams = CogroupParams & JoinSides;
 
+const JOINED_ROW: RowLayout = [
+  KEY_OF_INPUT,
+  [
+    { input: 0, part: 1 },
+    { input: 1, part: 1 },
+  ],
+];
+
 const joinOperator = defineOperator<JoinParams>({
   kind: "join",
   label: "CoGroupedRDD",
   shape: "partition",
-  facts: ROW_FACTS,
+  facts: { ...ROW_FACTS, layout: JOINED_ROW },
   repeats: "row",
   partitions,
   inputs,
@@ -78,7 +89,7 @@ const broadcastJoinOperator = defineOperator<JoinSides>({
   kind: "broadcastJoin",
   label: "BroadcastJoinRDD",
   shape: "partition",
-  facts: { ...ROW_FACTS, partitionCount: "ofFirstInput", partitionsFrom: "mixed" },
+  facts: { ...ROW_FACTS, partitionCount: "ofFirstInput", partitionsFrom: "mixed", layout: JOINED_ROW },
   repeats: "row",
   inputs: (_, partition) => [[{ input: 0, partition }], [{ input: 1, partition: 0 }]],
   emit: emitHashJoin,

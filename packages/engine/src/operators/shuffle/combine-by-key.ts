@@ -34,6 +34,8 @@ export interface Aggregator {
   readonly zero?: { readonly value: unknown } | undefined;
   /** Whether to check that `mergeCombiners` leaves a combiner unchanged when it merges it into the zero. */
   readonly checksZero?: boolean;
+  /** The message of the error if two combiners have to be merged, which `mergeCombiners` cannot do. */
+  readonly refusal?: string;
   readonly mergeValue: (combiner: never, value: never) => unknown;
   readonly mergeCombiners: (a: never, b: never) => unknown;
 }
@@ -55,8 +57,8 @@ function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
 
 /** Excludes the zero value itself, which may be large and may be a new object on every call. */
 function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
-  const { create, mergeValue, mergeCombiners, zero, checksZero } = aggregator;
-  return [create, mergeValue, mergeCombiners, zero === undefined, checksZero, partitioner, mapSideCombine];
+  const { create, mergeValue, mergeCombiners, zero, checksZero, refusal } = aggregator;
+  return [create, mergeValue, mergeCombiners, zero === undefined, checksZero, refusal, partitioner, mapSideCombine];
 }
 
 /** Declares a table of combiners; rows added to it are values or, after map-side combining, combiners. */
@@ -64,13 +66,14 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
   const { create, zero } = e.params.aggregator;
   const newZero = rows === "values" && zero !== undefined ? e.let("newZero") : undefined;
   if (newZero !== undefined) e.w.line(`${newZero} = t.tables.copier(${e.binding(ZERO)});`);
-  const check = rows === "combiners" ? emitZeroCheck(e) : undefined;
-  const mergeWith = (binding: number) => (state: string, value: Variable) =>
-    e.apply(binding, [e.assign(state), value], value).name;
+  const check = emitMergeCheck(e);
+  const mergeWith = (binding: number) => (state: string, value: Variable) => {
+    if (binding === MERGE_COMBINERS && check !== undefined) e.w.line(`${check}(${value.name});`);
+    return e.apply(binding, [e.assign(state), value], value).name;
+  };
   return new HashAggregate(e, {
     create(value) {
       if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
-      if (check !== undefined) return e.assign(`${check}(${value.name})`).name;
       // A combiner that has skipped the map side's table is still the value of a row.
       if (rows === "combiners") return e.withOwnMembers(value, REDUCERS).name;
       const own = e.adopt(value, REDUCERS);
@@ -82,9 +85,12 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
   });
 }
 
-/** The check calls the user's function, so it runs only if nothing can notice that. */
-function emitZeroCheck<P extends CombineParams>(e: OperatorEmitter<P>): string | undefined {
-  if (e.params.aggregator.checksZero !== true || !e.affectsOnlyArguments(MERGE_COMBINERS)) return undefined;
+/** Returns the function to call with a combiner before it is merged into another. A key that needs no merge is right. */
+function emitMergeCheck<P extends CombineParams>(e: OperatorEmitter<P>): string | undefined {
+  const { refusal, checksZero } = e.params.aggregator;
+  if (refusal !== undefined) return `t.tables.mergeRefusal(${JSON.stringify(refusal)})`;
+  // The check calls the user's function, so it runs only if nothing can notice that.
+  if (checksZero !== true || !e.affectsOnlyArguments(MERGE_COMBINERS)) return undefined;
   const check = e.let("checkZero");
   e.w.line(`${check} = t.tables.zeroCheck(${e.binding(ZERO)}, ${e.binding(MERGE_COMBINERS)});`);
   return check;

@@ -2,7 +2,7 @@ import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import { tuple } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
-import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
+import { GROUPING_FACTS, KEY_OF_INPUT, type RowLayout } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Partitioner } from "../../lineage/partitioner.js";
@@ -15,6 +15,8 @@ import {
   partitioningLateBindings,
   preparePartitioning,
 } from "./partitioning.js";
+
+const GROUP: RowLayout = [KEY_OF_INPUT, { each: { input: 0, part: 1 } }];
 
 /** Declares a table of arrays of values. */
 function emitGroups<P>(e: OperatorEmitter<P>): HashAggregate<P> {
@@ -29,7 +31,7 @@ const groupByKeyOperator = defineOperator<KeyedParams, ExchangeOperator<KeyedPar
   kind: "groupByKey",
   label: "ShuffledRDD",
   shape: "exchange",
-  facts: partitioningFacts,
+  facts: (node) => ({ ...partitioningFacts(node), layout: GROUP }),
   bindings: partitioningBindings,
   lateBindings: partitioningLateBindings,
   prepare: preparePartitioning,
@@ -53,7 +55,7 @@ const groupLocallyOperator = defineOperator<KeyedParams>({
   kind: "groupLocally",
   label: "MapPartitionsRDD",
   shape: "partition",
-  facts: GROUPING_FACTS,
+  facts: { ...GROUPING_FACTS, layout: GROUP },
   emit(e, next) {
     const groups = emitGroups(e);
     e.iterate(e.input(0), (row) => groups.add(...e.pair(row)));

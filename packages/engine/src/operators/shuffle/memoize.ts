@@ -3,7 +3,7 @@
  * calls, and a second shuffle returns the results to the positions of their rows.
  */
 
-import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
+import { inheritedFactsOf, type RowOrder } from "../../compiler/inherited-facts.js";
 import { tuple } from "../../compiler/ir/expression.js";
 import type { CustomRowOperator, PartitionOperator } from "../../compiler/operator.js";
 import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
@@ -39,8 +39,8 @@ interface MemoizedParams extends CallParams {
 }
 
 interface RestoreParams extends Omit<KeyParams, "key"> {
-  /** Whether the input was sorted. The shuffles sort only to restore its order. */
-  readonly wasSorted: boolean;
+  /** That of the input. The shuffles sort only to restore it. */
+  readonly order: RowOrder;
 }
 
 const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
@@ -96,7 +96,7 @@ const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreP
   facts: ({ params }) => ({
     ...ROW_FACTS,
     yields: params.kind === "flatMap" ? "sharedObjects" : "inputRows",
-    order: params.wasSorted ? "sorts" : "loses",
+    order: params.order,
     partitionsFrom: "mixed",
   }),
   codeParams: ({ kind }) => kind,
@@ -118,7 +118,7 @@ export function memoized(make: NodeFactory, parent: RddNode, key: KeyParams["key
   return make(
     restoreOperator.kind,
     [restored],
-    { kind, layout, wasSorted: inheritedFactsOf(parent).isSorted },
+    { kind, layout, order: inheritedFactsOf(parent).order },
     kind === "filter" ? { partitioner: parent.partitioner } : {},
   );
 }

@@ -1,7 +1,8 @@
+import type { RowOrder } from "../../compiler/inherited-facts.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import type { Compare, Partitioner } from "../../lineage/partitioner.js";
+import { type Compare, type Partitioner, RangePartitioner } from "../../lineage/partitioner.js";
 import { emitKeyedWrite } from "./exchange.js";
 import {
   type KeyedParams,
@@ -23,6 +24,11 @@ export interface PartitionByParams extends KeyedParams {
   readonly sharesKeys?: boolean;
 }
 
+function orderOf({ order, partitioner }: PartitionByParams): RowOrder {
+  if (order === undefined) return "loses";
+  return partitioner instanceof RangePartitioner ? "sortsAll" : "sorts";
+}
+
 const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<PartitionByParams>>({
   kind: "partitionBy",
   label: "ShuffledRDD",
@@ -30,7 +36,7 @@ const partitionByOperator = defineOperator<PartitionByParams, ExchangeOperator<P
   facts: (node) => ({
     ...partitioningFacts(node),
     reads: "serializes",
-    order: node.params.order === undefined ? "loses" : "sorts",
+    order: orderOf(node.params),
     rowsFrom: "inputs",
   }),
   mayRunAhead: true,

@@ -108,7 +108,7 @@ const durable = defineOperator<DurableParams>({
   label: "DurableRDD",
   facts: ({ params: { origin } }) => ({
     ...SOURCE_FACTS,
-    order: inheritedFactsOf(origin).isSorted ? "sorts" : "loses",
+    order: inheritedFactsOf(origin).order,
     rowsFrom: origin,
   }),
   bindings: ({ label }) => [label],

@@ -22,8 +22,10 @@ export interface Memo {
   readonly memoId: number;
   /** The subdirectory that holds the files of results. */
   readonly directory: DirectoryHandle;
-  /** A hash of the function's source, as eight hexadecimal digits. */
+  /** The fingerprint under which results are stored: a hash of the function or of its revision, as eight hexadecimal digits. */
   readonly source: string;
+  /** The fingerprints whose results are used. Undefined stands for all. */
+  readonly usedSources: readonly string[] | undefined;
 }
 
 /** The key hashes from `from` (inclusive) to `until` (exclusive). */

@@ -6,7 +6,7 @@ import { type RetryPolicy, withRetries } from "../../lib/retry.js";
 import { showValue } from "../../lib/text/show-value.js";
 import { isCreationError } from "../slot/resource.js";
 import { RowFailure } from "../task/row-failure.js";
-import { watchRows } from "../task/row-watch.js";
+import { type DriverRows, watchRows } from "../task/row-watch.js";
 import type { TaskIo } from "../task/task-io.js";
 import { currentScan, PROGRESS, type RowScan } from "../task/task-progress.js";
 import { isTaskError } from "../task/user-failure.js";
@@ -31,8 +31,8 @@ export interface CallSettings {
   readonly maxConsecutiveFailures: number;
   /** Whether `memoize` has a `key`, which may be the same for different rows. */
   readonly hasOwnKey?: boolean | undefined;
-  /** The place of a `foreachAsync` that must not modify its rows. See `watchRows`. */
-  readonly watchedPlace?: string | undefined;
+  /** What a `foreachAsync` must not modify. */
+  readonly driverRows?: DriverRows | undefined;
   readonly budget?: { readonly operatorId: number; readonly maxCalls: number } | undefined;
   /** Set if the function takes an array of rows. */
   readonly chunkSize?: number | undefined;
@@ -85,7 +85,7 @@ export class Caller {
   readonly #pending: PendingCalls;
 
   constructor(f: (argument: unknown) => unknown, settings: CallSettings, io: TaskIo, scope: CallScope = {}) {
-    this.#f = settings.watchedPlace === undefined ? f : watchRows(f, settings.watchedPlace, io.now);
+    this.#f = settings.driverRows === undefined ? f : watchRows(f, settings.driverRows);
     this.#settings = settings;
     this.#io = io;
     this.#session = io.startCalls?.();

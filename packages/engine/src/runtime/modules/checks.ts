@@ -3,10 +3,11 @@
 import { VolleyError } from "../../lib/errors.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { checkedIterable, describeKind } from "../rows/checked-iterable.js";
-import { watchRows } from "../task/row-watch.js";
+import { watchPartition, watchRows } from "../task/row-watch.js";
 
 export class RowChecks {
   readonly watchRows = watchRows;
+  readonly watchPartition = watchPartition;
 
   fractionOf(fractions: { get(key: unknown): unknown }, key: unknown): number {
     const fraction = fractions.get(key);

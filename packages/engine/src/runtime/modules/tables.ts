@@ -45,8 +45,8 @@ export class TaskTables {
     return valueCopier(value, this.#classes);
   }
 
-  /** Returns a function that passes on the partial results of `foldByKey`, and warns if merging one into `zero` changes it. */
-  zeroCheck(zero: unknown, merge: (a: unknown, b: unknown) => unknown): (result: unknown) => unknown {
+  /** Returns a function that fails the action if merging a partial result of `foldByKey` into `zero` changes it. */
+  zeroCheck(zero: unknown, merge: (a: unknown, b: unknown) => unknown): (result: unknown) => void {
     const newZero = this.copier(zero);
     const canMerge = (result: unknown): boolean => {
       try {
@@ -59,13 +59,16 @@ export class TaskTables {
     let checked = 0;
     return (result) => {
       checked++;
-      if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return result;
+      if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return;
       warnOnce(
         "MERGE_DEPENDS_ON_PARTITIONS",
         "foldByKey also merges the results of partitions with its function, and merging one into the initial value changed it. The answer therefore depends on the partitions. Use aggregateByKey(zero, addValue, mergeResults), with a zero that changes nothing",
       );
-      return result;
     };
+  }
+
+  mergeRefusal(message: string): () => void {
+    return () => warnOnce("MERGE_DEPENDS_ON_PARTITIONS", message);
   }
 
   /** Appends without spread syntax, which would overflow the stack for a long array. */

@@ -61,7 +61,12 @@ function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void
   const { rddId: id, partition, version } = block;
   const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id, partition, version }));
   const endCounting = level === StorageLevel.NONE.name ? undefined : io.countForBlock?.(blockName(block));
+  const restoreVariables = io.useVariablesOf?.(id);
+  const hadEarlierVariables = io.hasEarlierVariables;
+  io.hasEarlierVariables ||= restoreVariables !== undefined;
   return () => {
+    restoreVariables?.();
+    io.hasEarlierVariables = hadEarlierVariables;
     endCounting?.();
     useGenerator(ofTask);
     if (level !== StorageLevel.NONE.name) io.unlockCached?.(block);

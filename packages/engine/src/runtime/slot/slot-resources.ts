@@ -7,6 +7,18 @@ interface Resource {
 
 const resources = new Map<string, Resource>();
 
+/** Is called when the creation of a resource begins, and returns what to call when that has ended. */
+let onCreation: (() => () => void) | undefined;
+
+export function watchResourceCreation(listener: () => () => void): void {
+  onCreation = listener;
+}
+
+/** Returns the values that have no function to dispose of them. A promise stands for its value. */
+export function undisposedResources(): unknown[] {
+  return [...resources.values()].flatMap(({ value, dispose }) => (dispose === undefined ? [value] : []));
+}
+
 export function hasSlotResources(): boolean {
   return resources.size > 0;
 }
@@ -15,12 +27,24 @@ export function hasSlotResources(): boolean {
 export function slotResource<T>(key: string, create: () => T, dispose?: (resource: Awaited<T>) => unknown): T {
   const existing = resources.get(key);
   if (existing !== undefined) return existing.value as T;
-  const value = create();
+  const value = createWatched(create);
   const resource = { value, dispose };
   resources.set(key, resource);
   // The caller receives the rejection through the promise itself.
   if (value instanceof Promise) value.catch(() => resources.get(key) === resource && resources.delete(key));
   return value;
+}
+
+function createWatched<T>(create: () => T): T {
+  const end = onCreation?.();
+  let value: T | undefined;
+  try {
+    value = create();
+    return value;
+  } finally {
+    if (value instanceof Promise) value.then(end, end);
+    else end?.();
+  }
 }
 
 /** Implements `TaskContext.releaseResource`. */

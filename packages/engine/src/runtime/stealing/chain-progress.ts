@@ -13,14 +13,12 @@ export class ChainProgress {
   countsElements = false;
   /** The run of the part that makes the elements. */
   fanOut: PartRun | undefined;
-  readonly #task: TaskProgress;
   readonly #scan: RowScan;
   #pendingCalls = 0;
   /** The share of the input at which the count changed from elements to input rows. */
   #shareAtRestart = 0;
 
   constructor(task: TaskProgress) {
-    this.#task = task;
     this.#scan = task.startScan({ cost: ROW_COST.calls, knowsSize: true });
     this.#scan.follow(() => (this.#share() - this.#shareAtRestart) / (1 - this.#shareAtRestart));
   }
@@ -53,7 +51,6 @@ export class ChainProgress {
   readonly onPending = (change: number): void => {
     this.#pendingCalls += change;
     this.#scan.setRunningRows(this.#pendingCalls);
-    this.#task.onTick?.();
   };
 
   /** Counts input rows from the current one on. */

@@ -5,6 +5,7 @@ import { decodeValue } from "../../columnar/values/value-codec.js";
 import { Findings, warnOnce } from "../../lib/task-warnings.js";
 import { type CallFailures, replayCalls } from "../calls/call-failures.js";
 import type { AccumulatorUpdate } from "../task/task-accumulators.js";
+import { PROGRESS } from "../task/task-progress.js";
 import { type ChunkWorker, RunningChunk } from "./chunk-worker.js";
 import type { OfferPolicy } from "./offer-policy.js";
 import type { Chunk, ChunkResult, Offer, Reading } from "./stealing-host.js";
@@ -16,7 +17,7 @@ const FIRST_READ_BYTES = 4 << 20;
 const TRIAL_ROWS_MAX = 8;
 
 const REPEATED_ROWS =
-  "a function was called again for a few rows, because their outputs were too large to pass between threads, or were not plain data. If it has side effects, the answer may be wrong. Call repartition on its input, which keeps each row in its task";
+  "a function was called again for a few rows, because their outputs were too large to pass between threads, or were not plain data. That repeats its side effects. To avoid it, call repartition on its input, which keeps each row in its task";
 
 /** What the caller must do next: pass outputs to the sink, read them from a chunk as they are computed, or wait. */
 export type Delivery = readonly unknown[] | RunningChunk | Promise<void>;
@@ -35,6 +36,7 @@ export class OpenOffer {
   #hasSeenOutput = false;
   #bytesMax = FIRST_READ_BYTES;
   #readUntilMs = 0;
+  #unsentRows = 0;
 
   constructor(
     worker: ChunkWorker,
@@ -55,6 +57,7 @@ export class OpenOffer {
   add(row: unknown): boolean {
     const isAdded = this.#worker.transfer.add(row, this.#worker.task.io.inputFile);
     this.isOver ||= !isAdded;
+    if (isAdded) this.#countUnsent(1);
     return isAdded;
   }
 
@@ -76,6 +79,7 @@ export class OpenOffer {
     const { host, transfer } = this.#worker;
     const { position, concurrency } = this.#offer;
     if (this.#isOnTrial) {
+      this.#countUnsent(-this.#unsentRows);
       for (const rows of transfer.take())
         this.#trialRows += yield* this.#computeNext({ ...rows, position: position + this.#trialRows, concurrency });
       this.#isOnTrial = !this.#hasSeenOutput && this.#trialRows < TRIAL_ROWS_MAX;
@@ -84,6 +88,7 @@ export class OpenOffer {
     this.#id ??= host.open({ ...this.#offer, position: position + this.#trialRows });
     const id = this.#id;
     host.add(id, transfer.take());
+    this.#countUnsent(-this.#unsentRows);
     // Large rows fill the first reading before the other slots have one each.
     let reading: Reading = this.#worker.task.io.now() < this.#readUntilMs ? "first" : "last";
     for (;;) {
@@ -131,7 +136,7 @@ export class OpenOffer {
     const { io, classes, accumulators } = this.#worker.task;
     if (result.kind === "failed") throw result.error;
     if (result.kind === "refused") {
-      warnOnce("ROWS_COMPUTED_AGAIN", REPEATED_ROWS);
+      warnOnce("RETRYING", REPEATED_ROWS);
       this.#giveUp();
     }
     if (result.kind !== "computed") return [];
@@ -145,6 +150,13 @@ export class OpenOffer {
     const [outputs, updates] = decodeValue(bytes, classes) as [unknown[], AccumulatorUpdate[]];
     accumulators.add(updates);
     return outputs;
+  }
+
+  /** Without this count, rows that have been read ahead would look finished. */
+  #countUnsent(change: number): void {
+    const { cells } = this.#worker.task.io.progress;
+    this.#unsentRows += change;
+    cells[PROGRESS.rowsUnsent] = (cells[PROGRESS.rowsUnsent] as number) + change;
   }
 
   #startReading(): void {

@@ -1,42 +1,114 @@
-/** Warns if `foreach` or `foreachAsync` modifies a row of `parallelize`, because the driver's array does not change. */
+/** Fails a `foreach` that modifies a row of `parallelize`, because the driver's array does not change. */
 
 import { isClient } from "../../closure/clients.js";
 import { StateSnapshot } from "../../closure/state-snapshot.js";
 import { originOf } from "../../closure/value-origins.js";
-import { isReference } from "../../lib/values/plain-object.js";
-import { warnOfModifiedCopy } from "./capture-modified.js";
+import { warnOnce } from "../../lib/task-warnings.js";
+import { isPlainObject, isReference } from "../../lib/values/plain-object.js";
+import { failTask } from "./fail-task.js";
+import { modifiedRow } from "./state-messages.js";
+import { TaskContext } from "./task-context.js";
 
-/** A task compares this many of its first rows, unless the comparisons take longer than this. */
-const ROWS_MAX = 1_000;
-const TIME_MAX_MS = 20;
+/** Whether a value is the driver's own object. For an array that Volley has made, it says so of each member, or of all. */
+export type DriverParts = boolean | readonly DriverParts[] | { readonly each: DriverParts };
+
+export interface DriverRows {
+  readonly parts: DriverParts;
+  /** That of the action, as `file:line`. */
+  readonly place: string;
+}
+
+/** Plain data beyond these limits, which may have a cycle or be sparse, gets a general snapshot. */
+const DEPTH_MAX = 8;
+const VALUES_MAX = 10_000;
+/** The function of a partition may edit a row long after it has read it. Beyond this many, as after a join, earlier ones are dropped. */
+const HELD_ROWS_MAX = 1_000_000;
 
 type RowFunction = (row: unknown, ...others: never[]) => unknown;
 
-/** Returns a function that calls `f`, and compares its first rows before and after the call. `place` is that of the action. */
-export function watchRows<F extends RowFunction>(f: F, place: string, now: () => number): F {
-  let rowsLeft = ROWS_MAX;
-  let spentMs = 0;
-  const timed = <T>(work: () => T): T => {
-    const startMs = now();
-    const result = work();
-    spentMs += now() - startMs;
-    return result;
-  };
-  const mayFill = (value: unknown) => isClient(value, (code) => originOf(code) === "program");
+/** Returns a function that calls `f`, and compares each row before and after the call. */
+export function watchRows<F extends RowFunction>(f: F, { parts, place }: DriverRows): F {
+  const check = (snapshot: RowSnapshot) => snapshot.hasChanged() && failTask("CAPTURE_MODIFIED", modifiedRow(place));
   const watched: RowFunction = (row, ...others) => {
-    if (rowsLeft <= 0 || spentMs > TIME_MAX_MS || !isReference(row)) return f(row, ...others);
-    rowsLeft--;
-    const snapshot = timed(() => new StateSnapshot(row, [], new Set()));
-    const compare = () => {
-      if (timed(() => snapshot.findChange(false, mayFill)) !== "program") return;
-      rowsLeft = 0;
-      warnOfModifiedCopy("a row of `parallelize`", place);
-    };
+    if (!isReference(row)) return f(row, ...others);
+    const snapshot = new RowSnapshot(row, parts);
     const result = f(row, ...others);
-    // The caller handles a rejection, and `onError` may let the job go on with a row that was modified before it.
-    if (result instanceof Promise) result.then(compare, compare);
-    else compare();
+    // `onError` may let the job go on with a row that was modified before its call failed.
+    if (result instanceof Promise) return result.finally(() => check(snapshot));
+    check(snapshot);
     return result;
   };
   return watched as F;
+}
+
+/** Returns a function to call with each row of a partition. The rows are compared when the task ends. */
+export function watchPartition({ parts, place }: DriverRows): (row: unknown) => void {
+  const held: RowSnapshot[] = [];
+  const check = () => {
+    if (held.splice(0).some((snapshot) => snapshot.hasChanged())) warnOnce("CAPTURE_MODIFIED", modifiedRow(place));
+  };
+  TaskContext.get()?.addTaskCompletionListener(check);
+  return (row) => {
+    if (held.length >= HELD_ROWS_MAX) check();
+    if (isReference(row)) held.push(new RowSnapshot(row, parts));
+  };
+}
+
+/** Every row gets one, so plain data is only listed. */
+class RowSnapshot {
+  /** Each object is followed by the number of its values, and by those. */
+  readonly #values: unknown[] = [];
+  /** One snapshot has all other objects, so that it reads those only once that several of them refer to. */
+  #otherObjects: object[] | undefined;
+  readonly #others: StateSnapshot | undefined;
+
+  constructor(row: object, parts: DriverParts) {
+    this.#addParts(row, parts);
+    this.#others = this.#otherObjects && new StateSnapshot(this.#otherObjects, [], new Set());
+  }
+
+  hasChanged(): boolean {
+    const values = this.#values;
+    for (let at = 0; at < values.length; ) {
+      const members = membersOf(values[at++] as object);
+      if (members.length !== values[at++]) return true;
+      for (const member of members) {
+        if (!Object.is(member, values[at++])) return true;
+      }
+    }
+    return this.#others?.findChange(false, mayFill) === "program";
+  }
+
+  #addParts(value: unknown, parts: DriverParts): void {
+    if (parts === true && isReference(value)) this.#add(value, 0);
+    if (typeof parts === "boolean" || !Array.isArray(value)) return;
+    for (const [index, member] of value.entries())
+      this.#addParts(member, "each" in parts ? parts.each : (parts[index] ?? false));
+  }
+
+  #add(object: object, depth: number): void {
+    const isPlain = Array.isArray(object)
+      ? object.length <= VALUES_MAX
+      : isPlainObject(object) || object instanceof Date;
+    if (!isPlain || depth > DEPTH_MAX || (depth > 0 && this.#values.length > VALUES_MAX)) {
+      this.#otherObjects ??= [];
+      this.#otherObjects.push(object);
+      return;
+    }
+    const members = membersOf(object);
+    this.#values.push(object, members.length);
+    for (const member of members) this.#values.push(member);
+    for (const member of members) {
+      if (isReference(member)) this.#add(member, depth + 1);
+    }
+  }
+}
+
+function membersOf(object: object): readonly unknown[] {
+  if (Array.isArray(object)) return object;
+  return object instanceof Date ? [object.getTime()] : Object.values(object);
+}
+
+function mayFill(value: unknown): boolean {
+  return isClient(value, (code) => originOf(code) === "program");
 }

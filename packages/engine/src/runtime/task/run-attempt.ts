@@ -12,8 +12,8 @@ export interface PreparedTask {
   run(): unknown;
   /** Closes the iterators that user functions did not read to the end. This can run `finally` blocks of user code. */
   closeInputs(): void;
-  /** Warns of the captured state that the task has changed. */
-  warnOfChanges(): void;
+  /** Throws if the task has changed captured state. */
+  checkState(): void;
   /** Called after the completion listeners, so that their accumulator updates count. */
   outcome(result: unknown): TaskOutcome;
 }
@@ -42,7 +42,7 @@ export function runAttempt(
   const complete = (): TaskOutcome | Promise<TaskOutcome> => {
     try {
       task?.closeInputs();
-      if (errors.length === 0) task?.warnOfChanges();
+      if (errors.length === 0) task?.checkState();
     } catch (error) {
       errors.push(error);
     }

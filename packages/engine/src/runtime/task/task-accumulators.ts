@@ -3,6 +3,12 @@
  * another task has counted that partition already.
  */
 
+import { DoubleAccumulator, LongAccumulator } from "../../lineage/accumulator.js";
+import { failTask } from "./fail-task.js";
+
+/** The members of Volley's accumulators that return the result. */
+const RESULTS: ReadonlySet<PropertyKey> = new Set(["value", "sum", "count", "avg"]);
+
 /** The part of Spark's AccumulatorV2 interface that a task needs. */
 export interface AccumulatorLike {
   readonly isZero: boolean | (() => boolean);
@@ -130,6 +136,7 @@ export class TaskAccumulators {
 function forwardingTo(zero: AccumulatorLike, target: () => AccumulatorLike): AccumulatorLike {
   const proxy = new Proxy(zero, {
     get(_, key) {
+      if (RESULTS.has(key) && isResult(zero, key)) failTask("ACCUMULATOR_READ", readInTask(key));
       const value: unknown = Reflect.get(target(), key);
       if (typeof value !== "function" || key === "constructor") return value;
       return (...args: unknown[]) => value.apply(target(), args);
@@ -137,6 +144,15 @@ function forwardingTo(zero: AccumulatorLike, target: () => AccumulatorLike): Acc
     set: (_, key, value) => Reflect.set(target(), key, value),
   });
   return Object.create(proxy, { add: { value: (...args: unknown[]) => target().add(...args) } });
+}
+
+/** In a user's own class, the other names may be fields that its functions update with `+=`. */
+function isResult(accumulator: AccumulatorLike, key: PropertyKey): boolean {
+  return key === "value" || accumulator instanceof LongAccumulator || accumulator instanceof DoubleAccumulator;
+}
+
+function readInTask(key: PropertyKey): string {
+  return `a task reads \`${String(key)}\` of an accumulator, which has only that task's part. Read it on the driver, after the action. To number rows, use zipWithIndex()`;
 }
 
 function updatesOf({ idToTotal, block, repeated }: Tally): AccumulatorUpdate[] {

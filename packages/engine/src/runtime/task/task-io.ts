@@ -10,7 +10,7 @@
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { KeyType } from "../../lib/keys/key-types.js";
-import type { Findings, TaskWarning } from "../../lib/task-warnings.js";
+import type { Findings } from "../../lib/task-warnings.js";
 import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
@@ -204,6 +204,12 @@ export interface TaskIo {
   discardsAccumulators?: boolean | undefined;
   /** Set by a task that has left its thread in a state that later tasks must not see. */
   needsNewThread?: boolean | undefined;
+  /** Set by the task. See `StageEnvironment`. */
+  loweredErrors?: readonly WarningCode[] | undefined;
+  /** Gives `process.env` the variables with which an RDD was first cached, if they differ. Returns the function that undoes that. */
+  useVariablesOf?: ((rddId: number) => (() => void) | undefined) | undefined;
+  /** Set meanwhile. Another slot would compute rows with the current variables. */
+  hasEarlierVariables?: boolean | undefined;
   /** The messages that were passed to `warnOnce`. */
   warnings?: Map<string, WarningCode> | undefined;
   /** What was passed to `warnIfTasksAgree`. */
@@ -214,8 +220,6 @@ export interface TaskIo {
   /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
   onEnumMember?: ((member: object) => void) | undefined;
 
-  /** Has the driver report a warning before the task ends. */
-  sendWarning?(warning: TaskWarning): void;
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
   /**

@@ -18,17 +18,19 @@ export const PROGRESS = {
   /** The rows of asynchronous operators whose calls have failed, and those that had a stored result. */
   rowsFailed: 5,
   rowsReused: 6,
+  /** The rows that have been counted and set aside for an offer, but that the host has not received yet. */
+  rowsUnsent: 7,
   /** The host changes it many times a second, which spares a task from reading the clock for each row. */
-  tick: 7,
+  tick: 8,
   /** The slots of the executor that have no task, as of the last tick. */
-  freeSlots: 8,
+  freeSlots: 9,
 } as const;
-export const PROGRESS_CELLS = 9;
+export const PROGRESS_CELLS = 10;
 
 /** Returns the rows that a task has finished, and their share of its input if that is known. It has counted the `offeredRows` too. */
 export function readProgress(cells: Float64Array, offeredRows = 0) {
   const cell = (name: keyof typeof PROGRESS) => cells[PROGRESS[name]] as number;
-  const rows = Math.max(0, cell("rows") - Math.max(cell("rowsRunning"), offeredRows));
+  const rows = Math.max(0, cell("rows") - Math.max(cell("rowsRunning"), offeredRows + cell("rowsUnsent")));
   const share = cell("shareBefore") + rows * cell("sharePerRow");
   const rowsFailed = cell("rowsFailed");
   const rowsReused = cell("rowsReused");
@@ -58,8 +60,10 @@ export class TaskProgress {
   /** The pipelines that are running. Each has been started by one that is listed before it. */
   readonly open: RowScan[] = [];
   leader: RowScan | undefined;
-  /** Set by the task. It is called between rows: after a tick, and when asynchronous calls finish. */
+  /** Set by the task. It is called before the first row after each tick. */
   onTick: (() => void) | undefined;
+  /** Set by the task. It is called when a pipeline has finished 2, 4, 8, ... rows. */
+  onDoubledRows: ((rows: number) => void) | undefined;
 
   constructor(cells: Float64Array = new Float64Array(PROGRESS_CELLS)) {
     this.cells = cells.fill(0, 0, PROGRESS.tick);
@@ -111,6 +115,7 @@ export class RowScan {
   #rowsOfInputs = 0;
   #cells: Float64Array = UNREAD_CELLS;
   #seenTick: number;
+  #nextDoubling = 2;
   /** The share at the end of the batches so far, and their rows. */
   #shareRead = Number.NaN;
   #rowsRead = 0;
@@ -148,6 +153,7 @@ export class RowScan {
 
   /** Counts a row before its functions run. It must stay small enough for V8 to inline. */
   next(): void {
+    if (this.rows === this.#nextDoubling) this.#onDoubledRows();
     this.rows++;
     this.#cells[PROGRESS.rows] = this.rows;
     if (this.#shared[PROGRESS.tick] !== this.#seenTick) this.#onTick();
@@ -163,7 +169,6 @@ export class RowScan {
   finish(rows: number): void {
     this.#finishedRows = (this.#finishedRows ?? 0) + rows;
     this.lead();
-    this.#task.onTick?.();
   }
 
   /** Says how many of the counted rows are not finished, if that can be more than one. */
@@ -298,6 +303,12 @@ export class RowScan {
     this.#seenTick = this.#shared[PROGRESS.tick] as number;
     this.#task.onTick?.();
     this.lead();
+  }
+
+  #onDoubledRows(): void {
+    // The number stays a small integer for V8.
+    this.#nextDoubling = this.rows < 2 ** 29 ? 2 * this.rows : -1;
+    this.#task.onDoubledRows?.(this.rows);
   }
 }
 

@@ -3,6 +3,7 @@
  * no rows and no code.
  */
 
+import type { WarningCode } from "../../lib/warning-codes.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { FileSplit } from "./task-io.js";
 
@@ -78,9 +79,13 @@ export interface PipelineSpec {
   readonly classes?: readonly number[] | undefined;
 }
 
+export const ROW_GRACE_MS = 5_000;
+
 /** The driver's process state when an action was called. Executors on the driver's machine adopt it. */
 export interface StageEnvironment {
   readonly variables: Readonly<Record<string, string>>;
+  /** For each cached RDD that an earlier action has computed with other variables, by its id, those variables. */
+  readonly ofCaches?: Readonly<Record<string, Readonly<Record<string, string>>>> | undefined;
   /** Undefined if the driver's working directory has been deleted. */
   readonly workingDirectory?: string | undefined;
   /** On a cluster, the number of `addFile` and `addPackage` calls so far. */
@@ -89,8 +94,10 @@ export interface StageEnvironment {
   readonly setups?: readonly number[] | undefined;
   /** Whether to send what tasks print to the driver, for the web UI. Executors on a cluster always do. */
   readonly recordsOutput?: boolean | undefined;
-  /** Whether a slot is replaced after a task has modified its shared data, so that the next action finds the same change. */
-  readonly restoresSharedData?: boolean | undefined;
+  /** The errors that the option `warnings` has lowered, at which tasks must not stop. */
+  readonly loweredErrors?: readonly WarningCode[] | undefined;
+  /** After a row has failed, the others that have begun get this long to end. The default is `ROW_GRACE_MS`. */
+  readonly rowGraceMs?: number | undefined;
   /** Whether to sample tasks with the CPU profiler. */
   readonly profile?: boolean | undefined;
 }
@@ -113,6 +120,8 @@ export interface StageSpec {
   readonly randomStream?: number | undefined;
   /** Whether one task sees all rows of the stage, as a loop does. */
   readonly hasOnePartition?: boolean | undefined;
+  /** Whether a call of a user's function may be unfinished between two rows, as with `mapAsync` or `foreachPartition`. */
+  readonly hasOpenCalls?: boolean | undefined;
   /** Set on map stages. */
   readonly shuffleId?: number | undefined;
   readonly environment?: StageEnvironment | undefined;

@@ -9,9 +9,11 @@ import { describeThrown } from "../../lineage/describe-thrown.js";
 import type { RowFailureDetails } from "./row-failure.js";
 import type { TaskIo } from "./task-io.js";
 
-/** Errors with these codes are not caused by a user function, so they are reported unchanged. */
+/** Errors with these codes are not thrown by a user function, so they are reported unchanged. */
 const PASSED_THROUGH: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   "CANCELLED",
+  "CAPTURE_MODIFIED",
+  "SHARED_DATA_MODIFIED",
   "FETCH_FAILED",
   "BLOCK_LOST",
   "BLOCK_CORRUPT",

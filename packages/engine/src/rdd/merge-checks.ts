@@ -1,0 +1,48 @@
+/** Refuses callbacks that suit `Array.prototype.reduce`, but cannot merge two partial results. */
+
+import { countsItsCalls } from "../analysis/merge-functions.js";
+import type { CallSite } from "../lib/call-sites/call-site.js";
+import { showValue } from "../lib/text/show-value.js";
+import { CHECKED_RESULTS_MAX, isUnchanged } from "../lib/zero-check.js";
+import type { RddBase } from "./rdd-base.js";
+import type { RddServices } from "./rdd-context.js";
+
+function refuse({ events }: RddServices, message: string): void {
+  events.postEvent({ kind: "warning", code: "MERGE_DEPENDS_ON_PARTITIONS", message });
+}
+
+/**
+ * Refuses a function such as `(n) => n + 1`, unless `node` may have a single partition, which needs no merge. Returns the message
+ * for such a function, with which the caller must refuse a merge if it comes to one.
+ */
+export function checkCounting({ services, node }: RddBase, f: Function, site: CallSite): string | undefined {
+  if (!countsItsCalls(f)) return undefined;
+  const instead = site.operator.includes("ByKey") ? "aggregateByKey" : "aggregate";
+  const message = `the function given to ${site} ignores its second argument, which can be the total of many rows, so the result depends on the partitions. To count, use ${instead}(0, (n) => n + 1, (a, b) => a + b)`;
+  if ((services.lineage.knownPartitions(node) ?? 1) > 1) refuse(services, message);
+  return message;
+}
+
+/** Call it with the result of `checkCounting`, once the results of the partitions are known. */
+export function refuseMerge(services: RddServices, message: string | undefined, results: readonly unknown[]): void {
+  if (message !== undefined && results.length > 1) refuse(services, message);
+}
+
+/** Refuses a fold if `merge(zero, result)` differs from the result of a partition. It modifies none of its arguments. */
+export function checkZero(
+  services: RddServices,
+  zero: unknown,
+  merge: (a: unknown, b: unknown) => unknown,
+  results: readonly unknown[],
+  site: CallSite,
+): void {
+  for (const result of results.slice(0, CHECKED_RESULTS_MAX)) {
+    const merged = merge(services.cloneValue(zero), services.cloneValue(result));
+    if (isUnchanged(result, merged)) continue;
+    refuse(
+      services,
+      `${site} also merges the results of partitions with its function, and merging ${showValue(result)} into the initial value gave ${showValue(merged)}. The answer therefore depends on the partitions. Use aggregate(zero, addRow, mergeResults), with a zero that changes nothing`,
+    );
+    return;
+  }
+}
