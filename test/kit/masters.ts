@@ -1,7 +1,7 @@
 /** The masters on which operators must behave identically. */
 
 import { afterAll, beforeAll, describe } from "vitest";
-import { VolleyContext } from "volley";
+import { VolleyContext, type VolleyOptions } from "volley";
 
 /** The embedded engine, and executor processes that share nothing. */
 export const MASTERS = ["local[2]", "local-cluster[2,1,256]"] as const;
@@ -20,15 +20,21 @@ export function onEveryMaster(
   name: string,
   suite: (context: () => VolleyContext) => void,
   masters: readonly string[] = SELECTED[process.env.VOLLEY_TEST_MASTERS ?? ""] ?? MASTERS,
+  options: VolleyOptions = {},
 ): void {
   describe.each(masters)(`${name} on %s`, (master) => {
     let vc: VolleyContext;
     beforeAll(async () => {
-      vc = await VolleyContext.create({ master, appName: name, defaultParallelism: 3 });
+      vc = await VolleyContext.create({ master, appName: name, defaultParallelism: 3, ...options });
     });
     afterAll(async () => {
       await vc.stop();
     });
     suite(() => vc);
   });
+}
+
+/** Like `onEveryMaster`, for functions that modify their copies of captured data on purpose, which is an error by default. */
+export function withModifiedCaptures(name: string, suite: (context: () => VolleyContext) => void): void {
+  onEveryMaster(name, suite, undefined, { warnings: { CAPTURE_MODIFIED: "ignore" } });
 }

@@ -5,7 +5,7 @@
 
 import { basename } from "node:path";
 import { expect, it } from "vitest";
-import { onEveryMaster } from "../../kit/masters.ts";
+import { onEveryMaster, withModifiedCaptures } from "../../kit/masters.ts";
 
 class Point {
   readonly x: number;
@@ -74,74 +74,6 @@ onEveryMaster("closures", (context) => {
       rows.push(row);
     }
     expect(rows).toHaveLength(40);
-  });
-
-  it("each task gets a fresh copy of the driver's state", async () => {
-    const seen: number[] = [];
-    const sizes = await context()
-      .range(0, 8, 1, 4)
-      .map((x) => seen.push(x))
-      .collect();
-    expect(sizes).toEqual([1, 2, 1, 2, 1, 2, 1, 2]);
-    expect(seen).toEqual([]);
-  });
-
-  it("a task's changes to a class, method or function are not visible to the next task", async () => {
-    class Tool {
-      static made = 0;
-      use() {
-        return 1;
-      }
-    }
-    const helper = () => 1;
-    type Marked = { mark?: number };
-    const seen = await context()
-      .range(0, 12, 1, 12)
-      .map(() => {
-        const parts = [Tool, Tool.prototype, Tool.prototype.use, helper] as Marked[];
-        const before = [Tool.made, ...parts.map(({ mark }) => mark), new Tool().use()];
-        Tool.made++;
-        for (const part of parts) part.mark = 1;
-        if (before.length > 0) Tool.prototype.use = () => 2;
-        return before;
-      })
-      .collect();
-    for (const before of seen) expect(before).toEqual([0, undefined, undefined, undefined, undefined, 1]);
-  });
-
-  it("the state of a user module is reset for each task", async () => {
-    const counts = await context().range(0, 6, 1, 3).map(countCalls).collect();
-    expect(counts).toEqual([1, 2, 1, 2, 1, 2]);
-    expect(moduleState).toBe(0);
-  });
-
-  it("functions of one stage share the objects that they share on the driver", async () => {
-    const shared = { n: 0 };
-    const rows = await context()
-      .range(0, 4, 1, 2)
-      .map((x) => {
-        shared.n++;
-        return x;
-      })
-      .map((x) => [x, shared.n])
-      .collect();
-    expect(rows).toEqual([
-      [0, 1],
-      [1, 2],
-      [2, 1],
-      [3, 2],
-    ]);
-  });
-
-  it("a captured instance with private members works on executors", async () => {
-    const counter = new Counter();
-    expect(
-      await context()
-        .range(0, 4, 1, 2)
-        .map(() => counter.up())
-        .collect(),
-    ).toEqual([1, 2, 1, 2]);
-    expect(counter.up()).toBe(1);
   });
 
   it("class instances in rows keep their class, even through a shuffle", async () => {
@@ -233,3 +165,73 @@ onEveryMaster(
   },
   ["local[1]"],
 );
+
+withModifiedCaptures("copies", (context) => {
+  it("each task gets a fresh copy of the driver's state", async () => {
+    const seen: number[] = [];
+    const sizes = await context()
+      .range(0, 8, 1, 4)
+      .map((x) => seen.push(x))
+      .collect();
+    expect(sizes).toEqual([1, 2, 1, 2, 1, 2, 1, 2]);
+    expect(seen).toEqual([]);
+  });
+
+  it("a task's changes to a class, method or function are not visible to the next task", async () => {
+    class Tool {
+      static made = 0;
+      use() {
+        return 1;
+      }
+    }
+    const helper = () => 1;
+    type Marked = { mark?: number };
+    const seen = await context()
+      .range(0, 12, 1, 12)
+      .map(() => {
+        const parts = [Tool, Tool.prototype, Tool.prototype.use, helper] as Marked[];
+        const before = [Tool.made, ...parts.map(({ mark }) => mark), new Tool().use()];
+        Tool.made++;
+        for (const part of parts) part.mark = 1;
+        if (before.length > 0) Tool.prototype.use = () => 2;
+        return before;
+      })
+      .collect();
+    for (const before of seen) expect(before).toEqual([0, undefined, undefined, undefined, undefined, 1]);
+  });
+
+  it("the state of a user module is reset for each task", async () => {
+    const counts = await context().range(0, 6, 1, 3).map(countCalls).collect();
+    expect(counts).toEqual([1, 2, 1, 2, 1, 2]);
+    expect(moduleState).toBe(0);
+  });
+
+  it("functions of one stage share the objects that they share on the driver", async () => {
+    const shared = { n: 0 };
+    const rows = await context()
+      .range(0, 4, 1, 2)
+      .map((x) => {
+        shared.n++;
+        return x;
+      })
+      .map((x) => [x, shared.n])
+      .collect();
+    expect(rows).toEqual([
+      [0, 1],
+      [1, 2],
+      [2, 1],
+      [3, 2],
+    ]);
+  });
+
+  it("a captured instance with private members works on executors", async () => {
+    const counter = new Counter();
+    expect(
+      await context()
+        .range(0, 4, 1, 2)
+        .map(() => counter.up())
+        .collect(),
+    ).toEqual([1, 2, 1, 2]);
+    expect(counter.up()).toBe(1);
+  });
+});

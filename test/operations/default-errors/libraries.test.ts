@@ -1,7 +1,7 @@
 /** MapReduce, machine learning and the libraries of others fail where their answer would be wrong. */
 
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { warnOnce } from "volley/extend";
+import { postEvent } from "volley/extend";
 import { mapReduce } from "volley/mapreduce";
 import * as ml from "volley/ml";
 import { sharedContext } from "volley/testing";
@@ -118,6 +118,7 @@ describe("machine learning", () => {
 });
 
 it("fails an action whose library has found its result wrong", async () => {
-  const checked = shared.vc.range(0, 1).foreach(() => warnOnce("LIBRARY_RESULT", "the index is incomplete"));
-  await expectRefusal("LIBRARY_RESULT", checked, "the index is incomplete");
+  const checked = async () =>
+    postEvent(shared.vc, { kind: "warning", code: "LIBRARY_RESULT", message: "the index is incomplete" });
+  await expectRefusal("LIBRARY_RESULT", checked(), "the index is incomplete");
 });

@@ -80,6 +80,8 @@ export function inProcess(optimize: OptimizeOption, newThieves?: () => RandomThi
         return envelope;
       },
     });
+    // Programs count in captured objects, to show the order of evaluation.
+    vc.loweredErrors = ["CAPTURE_MODIFIED"];
     const thieves = newThieves?.();
     vc.runWithThieves = thieves?.run;
     vc.losesKeptRows = thieves?.losesKeptRows;
@@ -116,6 +118,7 @@ export async function onMaster(master: string, optimize: OptimizeOption): Promis
     master,
     optimize,
     logLevel: "silent",
+    warnings: { CAPTURE_MODIFIED: "ignore" },
     maxTaskAttempts: 1,
     speculation: false,
   });

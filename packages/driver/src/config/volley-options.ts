@@ -42,7 +42,7 @@ export interface VolleyOptions {
   readonly executorLossTimeoutMs?: number | undefined;
   /** How long an executor has after SIGTERM to finish its tasks and migrate its blocks, in milliseconds. With 0 it exits immediately. The default is slightly shorter than the Kubernetes termination grace period. Default: `25000`. */
   readonly decommissionTimeoutMs?: number | undefined;
-  /** How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It warns if it cuts any off, and does not wait when nothing is pending. Default: `5000`. */
+  /** How long `stop()` waits for writes, requests and timers that tasks left pending, in milliseconds. It rejects if it cuts any off. By default it has no limit. It is also how long a failed action waits for the other rows that have begun, which is 5 seconds by default. */
   readonly stopTimeoutMs?: number | undefined;
   /** How long jobs wait without any executor before they fail with NO_EXECUTORS, in milliseconds. Defaults to 60000, and to 600000 while the requests to Kubernetes, Spark or YARN are pending, because the cluster may have to add nodes. */
   readonly noExecutorsTimeoutMs?: number | undefined;

@@ -63,9 +63,7 @@ export function withDetails(
 /** The rows are known only after the error has been created. */
 export function addCutOffRows(error: VolleyError, rows: string): void {
   const earlier = error.details.cutOffRows;
-  Object.assign(error, {
-    details: { ...error.details, cutOffRows: earlier === undefined ? rows : `${earlier}, ${rows}` },
-  });
+  Object.assign(error.details, { cutOffRows: earlier === undefined ? rows : `${earlier}, ${rows}` });
   error.stack = (error.stack ?? "").replace(/\n {4}at |$/, (frame) => `\n${cutOffLine(rows)}${frame}`);
 }
 

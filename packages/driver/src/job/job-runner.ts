@@ -18,7 +18,7 @@ import { isConditionError } from "@volley/engine/lib/warning-codes.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
-import { areQuick, recomputedFunctions } from "@volley/engine/plan/keeping-rules.js";
+import { isWorthPrecomputing } from "@volley/engine/plan/keeping-rules.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
@@ -180,14 +180,7 @@ export class JobRunner {
       },
       precompute: async (partitions) => {
         const [node] = prepared.inputs;
-        if (
-          node === undefined ||
-          areQuick(
-            recomputedFunctions(node, () => false),
-            call.capture,
-          )
-        )
-          return;
+        if (node === undefined || !isWorthPrecomputing(prepared, node, call.capture)) return;
         const sink = { ...count(), isUncounted: true };
         const keeping = stored.keepInputOf(prepared, { keepsAll: true });
         call.keepings.push(keeping);

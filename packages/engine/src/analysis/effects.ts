@@ -64,13 +64,24 @@ const ARGUMENT_WRITES: WriteRule = (member, tree) => {
   return (definition?.type === "Parameter" && definition.node === tree.root) || OWN_WRITES(member, tree);
 };
 
+/** Like `OWN_WRITES`, but `pattern.test(text)` counts as a write, since it moves the `lastIndex` of `/x/g`. */
+const NO_PATTERN_WRITES: WriteRule = (member, tree) => OWN_WRITES(member, tree);
+
 const results = new Map(
-  [OWN_WRITES, ARGUMENT_WRITES, ELEMENT_WRITES].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]),
+  [OWN_WRITES, NO_PATTERN_WRITES, ARGUMENT_WRITES, ELEMENT_WRITES].map((rule) => [
+    rule,
+    new WeakMap<FunctionInfo, boolean>(),
+  ]),
 );
 
 /** Whether calling a function, or reading any other value, may do something besides computing a result. */
 export function hasSideEffects(value: ValueInfo): boolean {
   return !passes(value, OWN_WRITES);
+}
+
+/** Whether a function has no side effects, not even on a regular expression in its arguments. */
+export function leavesArgumentsUnchanged(value: ValueInfo): boolean {
+  return passes(value, NO_PATTERN_WRITES);
 }
 
 /** Whether a function has no side effects, apart from assignments to the members of its parameters. */
@@ -135,7 +146,7 @@ function isPure(node: AnyNode, info: FunctionInfo, tree: FunctionTree, writes: W
       return node.kind === "init" && !REFLECTIVE_KEYS.has(staticKeyOf(node));
     case "CallExpression":
     case "NewExpression":
-      return isPureCall(node, info, tree);
+      return isPureCall(node, info, tree) && !(writes === NO_PATTERN_WRITES && testsGivenPattern(node, info));
     case "ArrowFunctionExpression":
     case "FunctionExpression":
       return !node.async && !node.generator && (node === tree.root || isCallback(node, info, tree));
@@ -178,6 +189,11 @@ function isPureCall({ callee, type }: CallExpression | NewExpression, info: Func
   const method = String(staticKeyOf(callee));
   const isOwn = callee.object.type === "NewExpression" || isOwnAllocation(callee.object, tree);
   return READ_METHODS.has(method) || (WRITE_METHODS.has(method) && isOwn);
+}
+
+function testsGivenPattern({ callee }: CallExpression | NewExpression, info: FunctionInfo): boolean {
+  if (callee.type !== "MemberExpression" || staticKeyOf(callee) !== "test") return false;
+  return callee.object.type !== "Literal" && info.resolve(callee.object) === undefined;
 }
 
 /** Whether a function is passed to a built-in that calls it at once and does not keep it. */

@@ -60,7 +60,7 @@ export interface PrepareTools {
   ): Promise<readonly (readonly unknown[])[]>;
   /**
    * Computes partitions of the node's input now, each in a task of its own, and keeps their rows for the node until the
-   * action ends. It does nothing if their functions provably take no time. The node must only serialize its rows.
+   * action ends. It does nothing if their functions provably take no time, or if the node could tell a row from its copy.
    */
   precompute?(partitions: readonly number[]): Promise<void>;
   /** Registers rows held by the driver as the node's source blocks, one block per partition. */

@@ -25,7 +25,7 @@ export function recomputedFunctions(last: RddNode, isStored: (node: RddNode) => 
 }
 
 /** Whether computing a row again costs about as little as storing it. */
-export function areQuick(nodes: readonly RddNode[], scope: BindingScope): boolean {
+function areQuick(nodes: readonly RddNode[], scope: BindingScope): boolean {
   const isQuick = (node: RddNode, binding: number) => {
     const info = scope.find(node, binding)?.info;
     return info !== undefined && takesLinearTime(info);
@@ -33,6 +33,14 @@ export function areQuick(nodes: readonly RddNode[], scope: BindingScope): boolea
   return nodes.every(
     (node) => operatorOf(node).shape === "row" && bindingsOf(node).every((_, at) => isQuick(node, at)),
   );
+}
+
+/** Whether the input of `consumer` should be computed ahead of it, in a task for each partition. */
+export function isWorthPrecomputing(consumer: RddNode, input: RddNode, scope: BindingScope): boolean {
+  const isStored = () => false;
+  if (areQuick(recomputedFunctions(input, isStored), scope)) return false;
+  // Rows that a function lends, or that share objects, cannot be kept for an observer. Their functions would run twice.
+  return factsOf(consumer).reads !== "observes" || offerableRowsOf(input, isStored) === "any";
 }
 
 export function planKeeping(

@@ -63,6 +63,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   49: "84b0f131ba6b48ed",
   50: "1a65f77fa4f2bf16",
   51: "7a1ec4157353a205",
+  52: "00fbf4c39bff9928",
 };
 
 /**

@@ -5,9 +5,8 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { retryAfterMsOf } from "@volley/engine/runtime/calls/http-errors.js";
-import type { TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskCancellation, TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { afterRunningFor, isDebugged } from "../shared/debugging.js";
-import type { SlotCancellation } from "../slot/slot-cancellation.js";
 import type { AskDriver } from "./ask-driver.js";
 import { pauseLimits, startWhenBooked, waitForPermit } from "./permits.js";
 import { TaskMemoStore } from "./task-memo-store.js";
@@ -17,7 +16,9 @@ const CLAIM_INTERVAL_MS = 100;
 /** Tasks replace `Math.random` with a seeded generator, whose sequence must not depend on retries. */
 const { random } = Math;
 
-type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject">> & { readonly cancellation: SlotCancellation };
+/** `stopping` is aborted once no further call may begin. */
+type Cancellation = TaskCancellation & { readonly stopping: AbortSignal };
+type Io = TaskIo & Required<Pick<TaskIo, "readObject" | "writeObject">> & { readonly cancellation: Cancellation };
 
 export class TaskCalls {
   readonly #io: Io;

@@ -42,6 +42,7 @@ import {
 import { keepInputOf } from "@volley/engine/rdd/row-keeping.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
 import type { CodeHost, StageRunner } from "@volley/engine/runtime/stage-runner.js";
 import type { MapOutput, TaskIo } from "@volley/engine/runtime/task/task-io.js";
@@ -94,6 +95,8 @@ export class LocalContext implements RddServices {
   readonly optimizations: Optimizations;
   readonly store = new LocalStore();
   checkpointDir: string | undefined;
+  /** The errors at which tasks do not stop, as if the option `warnings` had lowered them. */
+  loweredErrors: readonly WarningCode[] = [];
   /** Replaces the way in which tasks run, so that a test can steal their rows. */
   runWithThieves:
     | ((runner: StageRunner, task: TaskSpec, newIo: () => TaskIo) => ReturnType<StageRunner["run"]>)
@@ -482,7 +485,7 @@ export class LocalContext implements RddServices {
     onResult: (partition: number, block: Uint8Array) => void,
   ): Promise<void> {
     const runner = createStageRunner(
-      stage.spec,
+      { ...stage.spec, environment: { variables: {}, ...stage.spec.environment, loweredErrors: this.loweredErrors } },
       (id) => envelopes.get(id) as Uint8Array,
       this.#transport.host,
       this.#programs,

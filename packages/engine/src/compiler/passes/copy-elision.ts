@@ -1,4 +1,4 @@
-import { hasSideEffects } from "../../analysis/effects.js";
+import { leavesArgumentsUnchanged } from "../../analysis/effects.js";
 import { ESCAPES, mergeUses, UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
 import { type Expression, substitute, type Variable, variablesIn } from "../ir/expression.js";
 import type { CopyStep, Pipeline, Step } from "../ir/pipeline.js";
@@ -46,7 +46,7 @@ function isUntouched({ kind }: Use): boolean {
 /** Returns the uses of variables through which a shared object could be modified, or such a change be seen. */
 function usesAfterCopy(steps: readonly Step[], { output, outputUse }: Pipeline): (variable: Variable) => Use {
   const isPure = steps.every(
-    (step) => step.kind !== "custom" && (step.kind !== "call" || !hasSideEffects(step.callee)),
+    (step) => step.kind !== "custom" && (step.kind !== "call" || leavesArgumentsUnchanged(step.callee)),
   );
   const uses = new Map<string, Use>();
   const useOf = ({ name }: Variable) => uses.get(name) ?? UNUSED;

@@ -2,7 +2,6 @@ import type { PartitionOperator } from "../../compiler/operator.js";
 import { REGROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
-import { offerableRowsOf } from "../../plan/stealing-rules.js";
 import { adjacentPartitions, coalescedCount } from "./coalesce.js";
 
 interface Params {
@@ -24,11 +23,8 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   }),
   codeParams: () => undefined,
   async prepare(node, tools) {
-    const input = node.inputs[0]!;
-    const partitions = await tools.prepared(input);
-    // Rows that a function lends, or that share objects, cannot be kept. Their functions would run twice.
-    if (partitions > node.params.numPartitions && offerableRowsOf(input, () => false) === "any")
-      await tools.precompute?.([...Array(partitions).keys()]);
+    const partitions = await tools.prepared(node.inputs[0]!);
+    if (partitions > node.params.numPartitions) await tools.precompute?.([...Array(partitions).keys()]);
   },
   partitions: coalescedCount,
   inputs: adjacentPartitions,
