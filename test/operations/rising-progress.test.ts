@@ -7,6 +7,7 @@ import { gzipSync } from "node:zlib";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { type RDD, VolleyContext, type VolleyEvent } from "volley";
+import { CallCounter } from "../kit/marker-files.ts";
 import { chooseSeeds } from "../kit/seeds.ts";
 import { block } from "../rdd/slow-rows/call-log.ts";
 
@@ -85,4 +86,20 @@ it.each(chooseSeeds("1-6"))("seed %i", async (seed) => {
     program,
   ).toBe(true);
   expect(longest?.metrics["rowsDone"], program).toBe(ROWS.length);
+});
+
+it("does not count the elements of a flatMap that have only been offered to other slots", async () => {
+  await using shared = await VolleyContext.create({ master: "local[2]" });
+  const calls = new CallCounter();
+  const excesses: number[] = [];
+  shared.addListener({
+    onEvent: (event) => void (event.kind === "taskProgress" && excesses.push(event.rowsDone - calls.value)),
+  });
+  for (let run = 0; run < 3; run++) {
+    writeFileSync(calls.path, "");
+    const entries = shared.parallelize([100]).flatMap((length) => Array.from({ length }, (_, id) => id));
+    await entries.map(() => calls.add() ?? block(40)).count();
+  }
+  expect(excesses.length).toBeGreaterThan(0);
+  expect(Math.max(...excesses)).toBeLessThan(10);
 });

@@ -1,6 +1,8 @@
 /** Prints from tasks, for task-output.test.ts. */
 
 import { execSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { isatty } from "node:tty";
 import { VolleyContext } from "volley";
 
@@ -26,6 +28,17 @@ if (part === "report") {
     throw new Error("no");
   });
   await failing.catch(() => console.log("failed"));
+} else if (part === "wrapped") {
+  // A notebook's kernel takes only text, and never calls back.
+  const { write } = process.stdout;
+  process.stdout.write = (text) => write.call(process.stdout, text.toUpperCase());
+  await vc.range(0, 3, 1, 1).foreach((row) => console.log(`é${row}`));
+} else if (part === "dots") {
+  const seen = join(process.argv[4], "seen");
+  await vc.range(0, 1).foreach(() => {
+    process.stdout.write(".");
+    while (!existsSync(seen)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+  });
 } else if (part === "many") {
   await vc.range(0, 100_000, 1, 1).foreach((row) => console.log(row));
 } else {

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { temporaryDirectory } from "../kit/marker-files.ts";
 import { MASTERS } from "../kit/masters.ts";
 
 const SCRIPT = fileURLToPath(new URL("./task-output-script.mjs", import.meta.url));
@@ -38,6 +39,16 @@ it("keeps bytes, the order around a child process, and the output of a task that
   const { stdout } = shell(`${command("order")} | od -An -v -tx1`);
   const expected = Buffer.concat([Buffer.from("before\nchild\nafter\n".repeat(20)), Buffer.from([0xff, 0, 0x80])]);
   expect(stdout.replace(/\s/g, "")).toBe(expected.toString("hex") + Buffer.from("failed\n").toString("hex"));
+});
+
+it("passes text to a script that has wrapped stdout.write, and does not wait for its callback", () => {
+  expect(shell(command("wrapped"))).toMatchObject({ status: 0, stdout: "É0\nÉ1\nÉ2\n" });
+});
+
+it("shows a dot without a newline while its task is still running", () => {
+  const directory = temporaryDirectory();
+  const reader = `(dd bs=1 count=1 2>/dev/null; touch ${directory}/seen; cat)`;
+  expect(shell(`${command("dots")} ${directory} | ${reader}`).stdout).toBe(".");
 });
 
 it("a reader that exits early does not fail the job", () => {

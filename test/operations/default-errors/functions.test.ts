@@ -86,11 +86,9 @@ describe("captured state", () => {
   });
 
   it("sees process.exitCode, a private static field, globalThis and shared memory", async () => {
-    // biome-ignore lint/complexity/noStaticOnlyClass: this is what is tested
     class Ids {
       static #last = 0;
       static next() {
-        // biome-ignore lint/complexity/noThisInStatic: the class must not name itself
         return ++this.#last;
       }
     }

@@ -63,7 +63,8 @@ describe("machine learning", () => {
     const common = { paramGrid: { maxDepth: [1] }, evaluator, foldCol: "fold" } as const;
     const within = ml.crossValidator({
       ...common,
-      estimator: () => ml.pipeline().add(indexer).add(ml.decisionTreeClassifier()),
+      estimator: () =>
+        ml.pipeline<{ outcome: string; features: number[] }>().add(indexer).add(ml.decisionTreeClassifier()),
     });
     await expectRefusal("METRIC_UNDEFINED", within.fit(rows), "index the labels first");
     const indexed = (await indexer.fit(rows)).transform(rows);

@@ -1,9 +1,11 @@
 /** Side effects happen as in a loop: in the order of a sort, whole, once, and with their failures reported. */
 
+import { once } from "node:events";
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { sharedContext } from "volley/testing";
 import { blockUntil, CallCounter, temporaryDirectory } from "../../kit/marker-files.ts";
@@ -105,6 +107,21 @@ describe("work that a task does not await", () => {
     writeFileSync(path, "");
     await expect(vc.stop()).rejects.toThrow(/did not await.*status 503/s);
     await vc.stop();
+  });
+
+  it("does not include an idle connection, an interval or a timer of vc.setup", async () => {
+    const server = createServer().listen(0, "127.0.0.1");
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const vc = await VolleyContext.create(OPTIONS);
+    const timer = await vc.setup(() => ({ timeout: setTimeout(() => {}, 600_000) }));
+    await vc.range(0, 1).foreachAsync(async () => {
+      setInterval(() => {}, 1000);
+      await once(connect(port, "127.0.0.1"), "connect");
+    });
+    await expect(vc.stop()).resolves.toBeUndefined();
+    clearTimeout(timer.timeout);
   });
 
   it("is cut off only by a stated stopTimeoutMs", async () => {

@@ -1,7 +1,7 @@
 /** Job names, reports, and the history commands, without a browser. */
 
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it, onTestFinished } from "vitest";
@@ -43,6 +43,13 @@ it("names each job of an action differently, and reports the same run from the l
   expect(names.at(-1)).toBe("the nightly report: count");
   expect(await runVolley(["report", eventLogDir as string, "-o", output as string])).toMatchObject({ status: 0 });
   expect(overviewIn(output as string)).toEqual(overview);
+
+  const [log] = readdirSync(eventLogDir as string).map((name) => join(eventLogDir as string, name));
+  writeFileSync(log as string, readFileSync(log as string, "utf8").replace("\n", "\nnot an event\n"));
+  expect(await runVolley(["report", log as string, "-o", output as string])).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("[COMMAND_INCOMPLETE]"),
+  });
 });
 
 it("writes the report when a failed job ends the script", () => {

@@ -48,6 +48,24 @@ it.each<[string, (vc: VolleyContext) => Promise<unknown>, RegExp]>([
     /singleFile.*toLocalIterator/,
   ],
   [
+    "foreach after a sort",
+    (vc) =>
+      vc
+        .range(0, 240)
+        .sortBy((n) => n)
+        .foreach(() => block(50)),
+    /pass \{ concurrency: /,
+  ],
+  [
+    "foreachAsync after a sort",
+    (vc) =>
+      vc
+        .range(0, 240)
+        .sortBy((n) => n)
+        .foreachAsync(() => delay(50)),
+    /pass \{ concurrency: 8/,
+  ],
+  [
     "a reducer",
     (vc) => {
       const job = mapReduce({

@@ -58,7 +58,7 @@ export class RemoteHosts implements ClusterSupport {
         variables: { TZ: timeZone(), LC_ALL: posixLocale(), ...executorVariables(options.executorEnv) },
       }),
       exited: ({ executorId, incarnation, ...exit }) => registry.exited(executorId, incarnation, exit),
-      file: (request, bytes) => this.files.serve(request, bytes, (message) => warn("FILES_THROUGH_DRIVER", message)),
+      file: (request, bytes) => this.files.serve(request, bytes, warn),
       code: (request) => this.#code.reply(request),
       archive: (hash) => this.#code.archives.pathOf(hash),
     };

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, statSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setFlagsFromString } from "node:v8";
@@ -35,6 +35,20 @@ it("serves a listed file only with the signature that this driver issued for its
   await expectDenied(read(unlisted, file?.signature));
   await expectDenied(read(`${listed}/../unlisted`, file?.signature));
   await expectDenied(read(`${listed}\udc80`, served.sign("input", `${listed}\udc81`, version)));
+});
+
+it("warns once when more than 1 GiB has passed through", async () => {
+  const large = join(directory, "large");
+  const length = 2 ** 26;
+  writeFileSync(large, "");
+  truncateSync(large, length);
+  const files = new ServedFiles();
+  const version = localVersion(statSync(large));
+  const request = { op: "read", path: large, signature: files.sign("input", large, version), version } as const;
+  const warnings: [number, string][] = [];
+  for (let count = 1; count <= 17; count++)
+    await files.serve({ ...request, start: 0, length }, new Uint8Array(), (code) => warnings.push([count, code]));
+  expect(warnings).toEqual([[16, "FILES_THROUGH_DRIVER"]]);
 });
 
 it("serves the objects in a storage directory, and nothing outside it", async () => {

@@ -11,6 +11,7 @@ import { constants, existsSync, realpathSync } from "node:fs";
 import { open, rm } from "node:fs/promises";
 import { dirname, join, resolve, sep } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { FileRequest } from "@volley/engine/wire/cluster.js";
 import type { StoreId } from "@volley/engine/wire/store-settings.js";
 import { storeKey } from "@volley/storage/cloud/cloud-url.js";
@@ -55,7 +56,7 @@ export class ServedFiles implements FileGrants {
   async serve(
     request: FileRequest,
     bytes: Uint8Array,
-    warn: (message: string) => void,
+    warn: (code: WarningCode, message: string) => void,
   ): Promise<Uint8Array | undefined> {
     if (!this.#allows(request)) throw new VolleyError("UNAUTHORIZED", `no running job uses ${request.path}`);
     const result = await perform(request, bytes);
@@ -63,6 +64,7 @@ export class ServedFiles implements FileGrants {
     this.#servedBytes += bytes.byteLength + (result?.byteLength ?? 0);
     if (before < WARNING_BYTES && this.#servedBytes >= WARNING_BYTES)
       warn(
+        "FILES_THROUGH_DRIVER",
         "more than 1 GiB of local files has passed through the driver, because the executors cannot see them. Use an object store such as S3, or a shared file system, so that executors read and write directly",
       );
     return result;

@@ -16,3 +16,9 @@ it.each<[string, unknown[], boolean]>([
 ])("judges %s", (_, elements, expected) => {
   expect(areSeparateData(elements)).toBe(expected);
 });
+
+it("gives up on elements with more objects than it can search quickly", () => {
+  const polygon = (length: number) => ({ points: Array.from({ length }, (_, x) => [x, 0]) });
+  expect(areSeparateData([polygon(1000), polygon(1000)])).toBe(true);
+  expect(areSeparateData([polygon(1000), polygon(400_000)])).toBe(false);
+});
