@@ -113,7 +113,10 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       requireNames(args, "select", 1);
       return this.derive(
         "select",
-        (input) => frames.narrow(input, frames.itemsNamed(input, args)),
+        (input) => {
+          const items = frames.itemsNamed(input, args);
+          return frames.narrow(input, args.some((name) => name.endsWith("*")) ? items : frames.placed(items));
+        },
         frames.plainNames(args, this.node.names) ?? null,
       );
     }
@@ -122,7 +125,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       "select",
       async (input, builder) => {
         await check(input, builder);
-        return frames.narrow(input, await frames.bindItems(columns, input, builder));
+        return frames.narrow(input, frames.placed(await frames.bindItems(columns, input, builder)));
       },
       columns.map(([name]) => name),
     );
@@ -166,7 +169,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
         );
       return project(
         input,
-        items.map(({ name, value, declared }, index) => ({ name: names[index] ?? name, value, declared })),
+        items.map(({ name, value, declared }, index) => ({ name: names[index] ?? name, value, declared, isPlaced: true })),
       );
     };
     return this.derive("toDF", build, names);

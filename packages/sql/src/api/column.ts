@@ -14,6 +14,7 @@ import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
 import type { Simplify, ValueOf } from "./row-types.js";
+import { connect } from "../spark/division.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
 /** @internal Returns the type that a zod schema gave the values of an expression over `input`. */
@@ -329,7 +330,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return compose([this, other], (left, right) => `(${left} AND ${right})`, CONDITION);
+    return compose([this, other], (left, right) => connect("AND", left, right), CONDITION);
   }
 
   /** `OR` */
@@ -337,7 +338,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return compose([this, other], (left, right) => `(${left} OR ${right})`, CONDITION);
+    return compose([this, other], (left, right) => connect("OR", left, right), CONDITION);
   }
 
   /** `NOT` */

@@ -8,14 +8,17 @@ import { VolleyError } from "volley";
 import {
   calledFunction,
   calleeOf,
+  capturedValue,
   childrenOf,
   isFunctionNode,
   parseFunctionSource,
   warnInProcess,
 } from "volley/internal";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
+import { isBuilt } from "./unused-columns.js";
 
 type AnyNode = Parameters<typeof childrenOf>[0];
+type Logical = Extract<AnyNode, { type: "LogicalExpression" }>;
 type Call = Extract<AnyNode, { type: "CallExpression" }>;
 
 /**
@@ -52,7 +55,7 @@ export function refuseIgnoredDefaults(callback: unknown, method: string, paramet
     const message = `${subject} has ${operator} after a column, ${NO_EFFECT}. ${ADVICE}`;
     if (operand === "column") throw new VolleyError("INVALID_ARGUMENT", message);
     if (warnedSources.has(sourceOf(owner))) continue;
-    warnInProcess("DEFAULT_IGNORED", `${message}. If the argument is optional, give its parameter a default`);
+    warnInProcess("OPERATOR_IGNORED", `${message}. If the argument is optional, give its parameter a default`);
     warnedSources.add(sourceOf(owner));
   }
 }
@@ -72,6 +75,8 @@ function* columnTests(
   const parameters: Variables = new Map();
   for (const [index, parameter] of root.params.entries()) declare(parameter, parameterAt(index), parameters);
   for (const [node, variables] of nodesInScope(root.body, parameters)) {
+    if (node.type === "LogicalExpression" && dropsColumn(node, owner, variables))
+      yield { operator: node.operator, operand: "column", owner };
     const test = testOf(node);
     const operand = test && heldBy(test.operand, variables);
     if (test !== undefined && isColumn(operand)) yield { operator: test.operator, operand, owner };
@@ -88,14 +93,32 @@ function isColumn(holds: Holds | undefined): holds is "column" | "argument" {
 }
 
 function helperOf(call: Call, owner: Function, variables: Variables): Function | undefined {
+  const path = capturedPath(calleeOf(call), variables);
+  return path && calledFunction(owner, path);
+}
+
+/**
+ * A column that was built before the callback leaves no trace when `big && small` drops it. The first operand
+ * of `optional && optional.and(small)` is used, and `optional || fallback` may be a right default.
+ */
+function dropsColumn({ operator, left, right }: Logical, owner: Function, variables: Variables): boolean {
+  const isCaptured = (operand: AnyNode) => {
+    const path = capturedPath(operand, variables);
+    return path !== undefined && isBuilt(capturedValue(owner, path));
+  };
+  return operator === "&&" && capturedPath(right, variables) !== undefined && isCaptured(left) && isCaptured(right);
+}
+
+/** Returns the names in `rules.big`, if it begins with a variable that the function captures. */
+function capturedPath(expression: AnyNode, variables: Variables): string[] | undefined {
   const members: string[] = [];
-  let node: AnyNode = calleeOf(call);
+  let node = expression;
   while (node.type === "MemberExpression" && !node.computed && node.property.type === "Identifier") {
     members.unshift(node.property.name);
     node = node.object;
   }
   if (node.type !== "Identifier" || variables.has(node.name)) return undefined;
-  return calledFunction(owner, [node.name, ...members]);
+  return [node.name, ...members];
 }
 
 function declare(pattern: AnyNode, holds: Holds | undefined, variables: Variables): void {

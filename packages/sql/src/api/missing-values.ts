@@ -3,6 +3,8 @@
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
 import { isValidDate } from "volley/schema";
+import { DEFAULT_IGNORED_MARK, FAILURE_MARK } from "../base/duckdb.js";
+import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { type Bound, template } from "../expression/node.js";
 import { columnNode, columnsNamed, findColumn, itemOf } from "../frame/columns.js";
@@ -63,13 +65,8 @@ export async function fillMissing(
     if (!canHold(type, value)) {
       if (idToValue !== undefined) throw cannotHold("fillna", name, type, value);
       const isNumeric = isInteger(type) || type.id === "DECIMAL";
-      if (isNumeric && (typeof value === "number" || typeof value === "bigint"))
-        builder.warn(
-          "DEFAULT_IGNORED",
-          `fillna skips the ${type.sql} column "${name}", which cannot hold the value exactly. Spark would cast the ` +
-            "value. Fill that column by its name, or pass a subset without it",
-        );
-      return item;
+      const isSkipped = !isNumeric || (typeof value !== "number" && typeof value !== "bigint");
+      return isSkipped ? item : { ...item, value: failingOnNull(item, type) };
     }
     const filled = template(
       [withoutNan(item.value, type), constantOf(value, type, builder)],
@@ -78,6 +75,16 @@ export async function fillMissing(
     return { ...item, value: filled, declared: declared && { ...declared, isOptional: false } };
   });
   return project(input, items);
+}
+
+/** Spark would cut the value to the column's type, and leaving the null would ignore it. A column without nulls is right. */
+function failingOnNull({ name, value }: Item, type: SqlType): Bound {
+  const message =
+    `${DEFAULT_IGNORED_MARK}fillna meets a null in the ${type.sql} column "${name}", which cannot hold the value exactly. ` +
+    'Cast that column to "double" first, fill it by its name, or pass a subset without it';
+  // The failure is a cast, for the reason that `failure` gives.
+  const failure = (x: string) => `CAST(CASE WHEN ${x} IS NULL THEN ${quoteString(FAILURE_MARK + message)} END AS BOOLEAN)`;
+  return template([value], (x) => `(CASE WHEN ${x} IS NOT NULL THEN ${x} WHEN ${failure(x)} THEN NULL END)`);
 }
 
 /** A Date is its time in UTC in a column without a zone. As text, it does not depend on the session's zone. */

@@ -44,6 +44,11 @@ export function itemsNamed(input: Frame, names: readonly string[]): Item[] {
   return columnsNamed(input, names).map((column) => itemOf(column));
 }
 
+/** Marks items whose order the user has written. */
+export function placed(items: readonly Item[]): Item[] {
+  return items.map((item) => ({ ...item, isPlaced: true }));
+}
+
 /** Binds the result of a callback. A column that keeps its name also keeps its qualifier. */
 export async function bindItems(
   columns: readonly (readonly [string, Column])[],
@@ -74,7 +79,8 @@ export async function bindItems(
 export function withItems(input: Frame, added: readonly Item[]): Frame {
   const nameToItem = new Map(added.map((item) => [item.name.toLowerCase(), item]));
   const kept = itemsOf(input).map((item) => (item.isHidden ? item : (nameToItem.get(item.name.toLowerCase()) ?? item)));
-  return project(input, [...kept, ...added.filter((item) => !kept.includes(item))]);
+  const inPlace = kept.map((item, index) => ({ ...item, isPlaced: input.columns[index]?.isPlaced }));
+  return project(input, [...inPlace, ...added.filter((item) => !kept.includes(item))]);
 }
 
 /** Like `project`, but a later filter or sort can use the columns that it leaves out, as in Spark. */
@@ -134,7 +140,7 @@ export function rename(input: Frame, pairs: readonly (readonly [from: string, to
   for (const [from, name] of pairs) {
     const found = matchingColumns(columns, from);
     columns = columns.map((column) =>
-      found.includes(column) ? { name, id: column.id, declared: column.declared } : column,
+      found.includes(column) ? { name, id: column.id, isPlaced: column.isPlaced, declared: column.declared } : column,
     );
   }
   return project(

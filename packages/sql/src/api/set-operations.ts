@@ -5,12 +5,12 @@ import { refuseConversion } from "../execution/converted-keys.js";
 import { mixedColumn } from "../execution/mixed-columns.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { type Bound, call } from "../expression/node.js";
-import { findColumn, itemOf, itemsOf, matchingColumns, withIds } from "../frame/columns.js";
+import { findColumn, itemOf, itemsOf, matchingColumns, sameName, withIds } from "../frame/columns.js";
 import { project, withPlainNames } from "../frame/merge.js";
 import type { Frame, SetFrame } from "../frame/node.js";
 import { mixesLocalTime } from "../spark/repeated-hour.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
-import { fieldType, INSTANT, type SqlType, structType } from "../types/sql-type.js";
+import { childType, fieldType, INSTANT, type SqlType, structType } from "../types/sql-type.js";
 import { type Names, withoutNames } from "./projections.js";
 
 type Operator = SetFrame["operator"];
@@ -30,6 +30,7 @@ export async function setOperation(
   const result = combine(left, operator, right);
   const typesOf = async (frame: Frame) => structType(await builder.describe(frame));
   const types = [await typesOf(left), await typesOf(right)] as const;
+  if (method !== "unionByName") checkOrder(method, [left, right], types, builder);
   const { timeZone } = builder.action.settings;
   // The type of a Date depends on what it meets, so only the result shows which columns have instants.
   const combined = timeZone !== "UTC" && mixesLocalTime(...types) ? await typesOf(result) : undefined;
@@ -56,6 +57,26 @@ export async function setOperation(
       }),
     );
   return combine(converted(left), operator, converted(right));
+}
+
+/** Spark matches by position. If that would also work, and the user has written the positions, the call has two meanings. */
+function checkOrder(
+  method: string,
+  [left, right]: readonly [Frame, Frame],
+  [leftRow, rightRow]: readonly [SqlType, SqlType],
+  builder: QueryBuilder,
+): void {
+  if (left.columns.length !== right.columns.length) return;
+  const displaced = [...left.columns.keys()].filter((at) => !sameName(left.columns[at]?.name, right.columns[at]?.name ?? ""));
+  const isWritten = displaced.some((at) => left.columns[at]?.isPlaced || right.columns[at]?.isPlaced);
+  if (!isWritten || displaced.some((at) => childType(leftRow, at).sql !== childType(rightRow, at).sql)) return;
+  const [names, others] = [left, right].map(({ columns }) => columns.map(({ name }) => JSON.stringify(name)).join(", "));
+  const byName = method === "union" ? "use unionByName" : `call select(${names}) on the other side`;
+  builder.warn(
+    "COLUMN_ORDER_DIFFERS",
+    `${method}: one side has the columns ${names}, and the other ${others}. Spark would match them by position. ` +
+      `To match them by name, ${byName}. To match them by position, call toDF(${names}) on the other side`,
+  );
 }
 
 function combine(left: Frame, operator: Operator, right: Frame): Frame {

@@ -1,4 +1,5 @@
 import { checkOptions } from "volley/extend";
+import { testsForNull } from "../execution/null-defaults.js";
 import { FunctionDefinition } from "../execution/user-function.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Column, expressionOf, type Missing, type Operand } from "./column.js";
@@ -25,7 +26,7 @@ const definitions = new WeakMap<object, FunctionDefinition>();
 /**
  * Turns a synchronous closure into a function of columns. The closure is captured when an action runs, like the function
  * of an RDD. Arguments are converted to the types in `args` as by `cast`. If one is null, the result is null and `f` is not called,
- * unless `passNulls` is true.
+ * unless `passNulls` is true. If `f` has a default for null and `passNulls` is not stated, a null fails with `DEFAULT_IGNORED`.
  *
  * An action fails with `USER_FUNCTION_FAILED` if `f` throws, and with `INVALID_DATA` if its result is not of the type
  * `returns`.
@@ -46,7 +47,9 @@ export function udf<const Args extends readonly string[], Returns extends string
   if (typeof passNulls !== "boolean") throw invalidArgument("udf", "true or false as passNulls", passNulls);
   if (!Array.isArray(args)) throw invalidArgument("udf", "an array of type names as args", args);
   requireNames([...args, returns], "udf");
-  const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns, passNulls);
+  const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns, passNulls, {
+    mayIgnoreDefault: types.passNulls === undefined && testsForNull(f),
+  });
   const apply = (...operands: unknown[]) =>
     new Column({ kind: "udf", definition, operands: operands.map(expressionOf) });
   definitions.set(apply, definition);

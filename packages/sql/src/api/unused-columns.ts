@@ -25,7 +25,15 @@ let unused: Map<Built, ColumnKind> | undefined;
 let generators = 0;
 let windows = 0;
 
+const built = new WeakSet<object>();
+
+/** Whether a value is a column. */
+export function isBuilt(value: unknown): boolean {
+  return built.has(value as object);
+}
+
 export function markBuilt(column: Built, kind: ColumnKind): void {
+  built.add(column);
   if (kind === "generator") generators++;
   if (kind === "window") windows++;
   // A lambda need not use its parameters.

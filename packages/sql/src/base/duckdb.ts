@@ -3,7 +3,7 @@
 import type * as DuckDB from "@duckdb/node-api";
 import { type ErrorCode, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
-import { nullValueHint } from "volley/internal";
+import { conditionError, nullValueHint } from "volley/internal";
 
 const PACKAGE = "@duckdb/node-api";
 
@@ -46,6 +46,9 @@ export const INVALID_DATA_MARK = "[INVALID_DATA] ";
 
 /** Begins the text whose cast to BOOLEAN is how a generated expression fails. The rest of that text is the message. */
 export const FAILURE_MARK = "[SQL_EXECUTION] ";
+
+/** Follows FAILURE_MARK if the failure is the condition DEFAULT_IGNORED. */
+export const DEFAULT_IGNORED_MARK = "[DEFAULT_IGNORED] ";
 
 let loaded: typeof DuckDB | undefined;
 
@@ -113,6 +116,8 @@ export function executionError(error: unknown): VolleyError {
   if (VolleyError.is(error)) return error;
   const { kind, text } = parseError(error);
   if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
+  if (text.startsWith(DEFAULT_IGNORED_MARK))
+    return conditionError("DEFAULT_IGNORED", text.slice(DEFAULT_IGNORED_MARK.length));
   if (kind === "Out of Memory") {
     const advice = "Raise executorMemoryMiB or shufflePartitions, use fewer slots, or lower maxPartitionBytes";
     return new VolleyError("OUT_OF_MEMORY", `DuckDB ran out of memory: ${text.split("\n")[0]}. ${advice}`);

@@ -1,8 +1,9 @@
 /** Finds the columns of set operations in which DuckDB would turn numbers into text, because another side has text. */
 
-import type { QueryTree } from "../logical/syntax-tree.js";
+import { sameName } from "../frame/columns.js";
+import { isSelect, type QueryTree } from "../logical/syntax-tree.js";
 import { anyScalar, isDateOrTimestamp } from "../types/changed-values.js";
-import { type Field, fieldType, isNumeric, isOneOf, type SqlType, structType } from "../types/sql-type.js";
+import { type Field, isNumeric, isOneOf, type SqlType } from "../types/sql-type.js";
 import type { QueryBuilder } from "./query-builder.js";
 import { type DescribePart, queriesIn } from "./query-parts.js";
 
@@ -17,30 +18,45 @@ function isTextAndNumber(_: string, ...types: SqlType[]): string | undefined {
   return types.some((type) => isOneOf(type, "VARCHAR", "ENUM")) && types.some(isConverted) ? "TRUE" : undefined;
 }
 
-/**
- * Describes the first such column in a query. A side that does not bind on its own, because it is
- * recursive, is left out.
- */
-export async function mixedColumnIn(
+interface MixedColumn {
+  readonly conflict: string;
+  /** Whether one side is a constant, such as the label `'total'`, which its author means to stand among the others. */
+  readonly hasConstant: boolean;
+}
+
+/** Describes such columns in a query. A side that does not bind on its own, because it is recursive, is left out. */
+export async function mixedColumnsIn(
   tree: QueryTree,
   describe: DescribePart,
   builder: QueryBuilder,
-): Promise<string | undefined> {
+): Promise<MixedColumn[]> {
+  const found: MixedColumn[] = [];
   for (const { query: operation, scopes } of queriesIn(tree)) {
     if (operation.type !== "SET_OPERATION_NODE") continue;
-    const earlier: Field[][] = [];
+    const earlier: { query: QueryTree; columns: Field[] }[] = [];
     for (const child of operation.children) {
       const side = (await describe(child, scopes)) ?? [];
-      for (const columns of earlier) {
+      for (const { query, columns } of earlier) {
         for (const [index, { name, type }] of columns.entries()) {
-          const other =
-            operation.setop_type === "UNION_BY_NAME" ? fieldType(structType(side), [name]) : side[index]?.type;
+          const isByName = operation.setop_type === "UNION_BY_NAME";
+          const at = isByName ? side.findIndex((field) => sameName(field.name, name)) : index;
+          const other = side[at]?.type;
           const conflict = other && mixedColumn(builder.restoreNames(name), type, other);
-          if (conflict !== undefined) return `${operation.setop_type.replaceAll("_", " ")}: ${conflict}`;
+          if (conflict === undefined) continue;
+          found.push({
+            conflict: `${operation.setop_type.replaceAll("_", " ")}: ${conflict}`,
+            hasConstant: isConstant(query, index) || isConstant(child, at),
+          });
         }
       }
-      earlier.push(side);
+      earlier.push({ query: child, columns: side });
     }
   }
-  return undefined;
+  return found;
+}
+
+function isConstant(query: QueryTree, index: number): boolean {
+  if (query.type === "SET_OPERATION_NODE") return query.children.every((child) => isConstant(child, index));
+  if (!isSelect(query) || query.select_list.some((item) => item.class === "STAR")) return false;
+  return /^(CONSTANT|PARAMETER)$/.test(query.select_list[index]?.class ?? "");
 }

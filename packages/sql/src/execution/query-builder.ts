@@ -301,8 +301,8 @@ export class QueryBuilder {
   /** Logs a warning, once for this query. */
   warn(code: WarningCode, message: string): void {
     if (this.#warnings.has(message)) return;
-    this.#warnings.add(message);
     postEvent(this.action.context, { kind: "warning", code, message });
+    this.#warnings.add(message);
   }
 
   /** The tables that the frames read, by their ids. */
@@ -584,7 +584,7 @@ export class QueryBuilder {
       ...query,
       callsFunctions: hasTrait(facts, "udf", "draw"),
       draws: hasTrait(facts, "draw"),
-      warn: (message) => this.warn("SQL_FUNCTION_CALLS", message),
+      warn: (message) => this.warn("FILTER_MAY_MOVE", message),
     });
   }
 

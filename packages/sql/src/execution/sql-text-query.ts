@@ -15,6 +15,7 @@ import {
   type ExpressionTree,
   findAll,
   isExpression,
+  isSelect,
   isTable,
   type QueryTree,
   rewrite,
@@ -26,7 +27,7 @@ import { printSparkQuery, withColumnNames } from "../spark/text/typed-calls.js";
 import { withWrittenText } from "../spark/text/written-text.js";
 import { refuseConvertedKeys } from "./converted-keys.js";
 import { refuseMapKeys } from "./map-keys.js";
-import { mixedColumnIn } from "./mixed-columns.js";
+import { mixedColumnsIn } from "./mixed-columns.js";
 import { type FindTable, withNamedTables } from "./named-tables.js";
 import { withNestedOrder } from "./nested-order.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
@@ -127,11 +128,10 @@ export async function resolveTree(
   }
   const frame = await frameOf(bound);
 
-  const conflict = await mixedColumnIn(bound, describePart, builder);
-  if (conflict !== undefined) {
+  for (const { conflict, hasConstant } of await mixedColumnsIn(bound, describePart, builder)) {
     if (isSpark) throw new VolleyError("SQL_ANALYSIS", `${conflict}. Cast one of them`);
     builder.warn(
-      "TYPES_DIFFER",
+      hasConstant ? "COLUMN_BECOMES_TEXT" : "TYPES_DIFFER",
       `${conflict}, so all of its values are compared and returned as text. Cast one of them`,
     );
   }
@@ -139,11 +139,18 @@ export async function resolveTree(
     await refuseConvertedKeys(bound, describePart, builder.action.settings.timeZone);
     if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
   }
-  const columns = frame.columns.map((column) => ({ ...column, declared: declared.get(column.name.toLowerCase()) }));
+  const isPlaced = listsColumns(tree);
+  const columns = frame.columns.map((column) => ({ ...column, isPlaced, declared: declared.get(column.name.toLowerCase()) }));
   const items = itemsOf({ ...frame, columns }).map((item) => ({ ...item, name: builder.restoreNames(item.name) }));
   return items.every(({ name }, index) => name === columns[index]?.name)
     ? { ...frame, columns }
     : project(frame, items);
+}
+
+/** Whether the text itself gives the order of the result's columns. */
+function listsColumns(query: QueryTree): boolean {
+  if (query.type === "SET_OPERATION_NODE") return query.children.slice(0, 1).some(listsColumns);
+  return isSelect(query) && query.select_list.every((item) => item.class !== "STAR");
 }
 
 /** The arguments of a registered function get casts, which must not appear in the name of its column. */

@@ -3,7 +3,7 @@
 import type { Analyzer } from "../analysis/analyzer.js";
 import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { callUserFunction, scalarFunction, type UserFunction } from "../task/user-functions.js";
+import { callUserFunction, scalarFunction, tryNulls, type UserFunction } from "../task/user-functions.js";
 import { keepByteOrderMarks } from "../types/byte-order-mark.js";
 import { listType, type SqlType, transferType } from "../types/sql-type.js";
 
@@ -16,6 +16,7 @@ export class FunctionDefinition {
   readonly typeNames: readonly string[];
   readonly passNulls: boolean;
   readonly #isSerial: boolean;
+  readonly #mayIgnoreDefault: boolean;
   #declared: Promise<UserFunction> | undefined;
 
   constructor(
@@ -23,10 +24,11 @@ export class FunctionDefinition {
     args: readonly string[],
     returns: string,
     passNulls: boolean,
-    { isSerial = false, macro = `${GENERATED_PREFIX}udf_${++lastId}_` } = {},
+    { isSerial = false, mayIgnoreDefault = false, macro = `${GENERATED_PREFIX}udf_${++lastId}_` } = {},
   ) {
     this.macro = macro;
     this.#isSerial = isSerial;
+    this.#mayIgnoreDefault = mayIgnoreDefault;
     this.passNulls = passNulls;
     this.f = f;
     this.typeNames = [returns, ...args];
@@ -61,6 +63,7 @@ export class FunctionDefinition {
       f: callUserFunction.bind(undefined, this.f),
       passNulls: this.passNulls,
       isSerial: this.#isSerial,
+      tryNulls: this.#mayIgnoreDefault ? tryNulls.bind(undefined, this.f) : undefined,
       macro: { name: this.macro, definition },
     };
   }

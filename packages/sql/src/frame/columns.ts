@@ -78,9 +78,9 @@ export function withIds(items: readonly Omit<FrameColumn, "id">[]): FrameColumn[
   for (const { name, isHidden } of items) {
     if (!isHidden) nameToCount.set(name.toLowerCase(), (nameToCount.get(name.toLowerCase()) ?? 0) + 1);
   }
-  return items.map(({ name, qualifier, isHidden, declared }, index) => {
+  return items.map(({ name, qualifier, isHidden, isPlaced, declared }, index) => {
     const isUnique = !isHidden && nameToCount.get(name.toLowerCase()) === 1;
-    return { name, id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`, qualifier, isHidden, declared };
+    return { name, id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`, qualifier, isHidden, isPlaced, declared };
   });
 }
 

@@ -17,6 +17,8 @@ export interface FrameColumn {
   readonly qualifier?: string | undefined;
   /** Set for one side's key after a join on named keys. Only its qualified name finds it, and results leave it out. */
   readonly isHidden?: boolean | undefined;
+  /** Set if the user has written its position, in `select`, `toDF` or SQL. The keys of objects have no such order. */
+  readonly isPlaced?: boolean | undefined;
   /** The type that a zod schema gave it. */
   readonly declared?: ValueType | undefined;
 }

@@ -23,6 +23,7 @@ import {
   type SelectTree,
 } from "../logical/syntax-tree.js";
 import type { StoredRows } from "../sources/table.js";
+import { withoutNeedlessDistinct } from "./needless-distinct.js";
 import { inputKeys, ordersOf, RowOrder, reordersInput, withCompleteOrder } from "./row-order.js";
 import { withoutTies } from "./ties.js";
 
@@ -39,7 +40,7 @@ const TEMPLATE = "FROM (SELECT 1) QUALIFY count(*) OVER () > 0 ORDER BY COLUMNS(
 /** With `isFollowed`, a later query follows the order of the result. */
 export async function withStableOrder(sql: string, context: OrderContext, isFollowed: boolean): Promise<string> {
   const { analyzer, tables } = context;
-  const sorted = await withSortedInputs(await analyzer.parse(sql), context);
+  const sorted = await withSortedInputs(withoutNeedlessDistinct(await analyzer.parse(sql), analyzer.functions), context);
   const untied = await withoutTies(sorted, new RowOrder(sorted, tables, analyzer.functions), analyzer, isFollowed);
   return (await analyzer.print([withNumberedDraws(untied)])).join();
 }

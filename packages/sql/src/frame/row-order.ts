@@ -2,6 +2,7 @@
 
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import {
+  type CommonTableTree,
   type ExpressionTree,
   type FunctionCatalog,
   findAll,
@@ -29,13 +30,14 @@ export class RowOrder {
     this.columns = new VaryingColumns({
       functions,
       queryOf: (table) => this.queryOf(table),
+      namesOf: (table) => this.#definitions.get(table)?.aliases,
       storedColumns: (table) => this.#stored(table)?.columns,
     });
   }
 
   /** Returns the query of a subquery or of a common table. */
   queryOf(table: TableTree): QueryTree | undefined {
-    return table.subquery?.node ?? this.#definitions.get(table);
+    return table.subquery?.node ?? this.#definitions.get(table)?.query_node;
   }
 
   inputsOf(query: QueryTree): readonly QueryTree[] {
@@ -64,16 +66,17 @@ export class RowOrder {
   }
 }
 
-/** The query of each reference to a common table. */
-type Definitions = Map<object, QueryTree>;
+type Definition = CommonTableTree["value"];
+/** The definition of each reference to a common table. */
+type Definitions = Map<object, Definition>;
 
-function definitionsIn(tree: unknown, outer = new Map<string, QueryTree>(), found: Definitions = new Map()) {
+function definitionsIn(tree: unknown, outer = new Map<string, Definition>(), found: Definitions = new Map()) {
   if (typeof tree !== "object" || tree === null) return found;
   const { cte_map: commonTables, table_name: name, ...parts } = tree as Partial<QueryTree & TableTree>;
   let visible = outer;
   for (const { key, value } of commonTables?.map ?? []) {
     definitionsIn(value, visible, found);
-    visible = new Map(visible).set(key.toLowerCase(), value.query_node);
+    visible = new Map(visible).set(key.toLowerCase(), value);
   }
   const definition = visible.get(name?.toLowerCase() ?? "");
   if (definition !== undefined) found.set(tree, definition);

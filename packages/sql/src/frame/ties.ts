@@ -1,13 +1,13 @@
 /**
  * The part of order.ts that breaks ties. It gives `row_number`, `ntile`, `lag`, `lead`, frames of rows and `dropDuplicates` one more key: the
- * position of the row if its input has an order, and otherwise a hash of the columns that cannot vary.
+ * position of the row if its input has an order, the keys of the sides after a join, and otherwise a hash of the columns that cannot vary.
  *
  * The key is computed below the first window, and passed up as a column. Later windows therefore agree with that one,
  * whichever columns the steps between them add or remove.
  */
 
 import type { Analyzer } from "../analysis/analyzer.js";
-import { GENERATED_PREFIX, INPUT_POSITION, quoteName, quoteString } from "../base/sql-text.js";
+import { GENERATED_PREFIX, INPUT_POSITION, quoteName } from "../base/sql-text.js";
 import { followsInputOrder, separatesTies, traitsOfTree } from "../expression/facts.js";
 import {
   columnReference,
@@ -25,9 +25,10 @@ import {
   selectTree,
   type TableTree,
 } from "../logical/syntax-tree.js";
-import { STAR } from "../spark/text/clauses.js";
+import { isJoin, STAR } from "../spark/text/clauses.js";
 import { sameName } from "./columns.js";
-import { DUPLICATES } from "./print.js";
+import { removesDuplicates } from "./needless-distinct.js";
+import { namesReadBy, packed, rowHash } from "./row-hash.js";
 import {
   ascending,
   distinctOf,
@@ -37,7 +38,6 @@ import {
   type RowOrder,
   withCompleteOrder,
 } from "./row-order.js";
-import type { VaryingColumn } from "./varying-columns.js";
 
 const TIE = `${GENERATED_PREFIX}tie`;
 const TIE_COLUMN = columnReference(TIE);
@@ -51,6 +51,8 @@ interface Tie {
   readonly computed?: ExpressionTree;
   /** Whether it is known to be a BIGINT that is never null. */
   readonly isInteger?: boolean;
+  /** Set if the key consists of the columns TIE of these sides of a join. */
+  readonly sides?: readonly TableTree[];
 }
 
 export async function withoutTies(
@@ -67,7 +69,22 @@ export async function withoutTies(
   return plan.apply(tree);
 }
 
-const removesDuplicates = (select: SelectTree) => select.from_table.alias === DUPLICATES;
+const nameOf = ({ alias, table_name: name = "" }: TableTree) => alias || name;
+
+/**
+ * Returns the tables whose rows a join combines, if each can get the column TIE. A natural join would match that column, and
+ * a subquery in SQL text may be lateral.
+ */
+function sidesOf(table: TableTree): TableTree[] | undefined {
+  if (!isJoin(table)) {
+    const isOfDataFrame = table.type === "SUBQUERY" && /^(left|right)$/.test(table.alias);
+    return isOfDataFrame || table.type === "BASE_TABLE" ? [table] : undefined;
+  }
+  if (!/^(REGULAR|CROSS)$/.test(table.ref_type) || table.alias) return undefined;
+  const left = sidesOf(table.left);
+  const right = /^(SEMI|ANTI)$/.test(table.join_type) ? [] : sidesOf(table.right);
+  return left && right && [...left, ...right];
+}
 
 /** An item without an alias is named after its SQL, which therefore must not change. */
 function tiedWindows(select: SelectTree): ExpressionTree[] {
@@ -87,6 +104,7 @@ class TiePlan {
   readonly #order: RowOrder;
   readonly #analyzer: Analyzer;
   readonly #selectToTie = new Map<object, Tie>();
+  readonly #sideToTie = new Map<object, Tie>();
   /** The queries that pass their key on, as their last column. */
   readonly #carriers = new Set<object>();
   /** The sorts whose order a position follows. */
@@ -122,36 +140,54 @@ class TiePlan {
       return { key: { ...(await this.#parse("any_value(0)")), arguments: [{ expression: key }] } };
     }
     const from = select.from_table;
-    if (from.type === "JOIN") return { key: await this.#hash(from) };
-    const input = this.#order.queryOf(from);
+    const read = namesReadBy(select);
+    if (!isJoin(from)) return this.#tieOfTable(from, read);
+    // A hash of all columns would compute those that no later step uses, and it would ignore the order of a sorted side.
+    const sides = read === undefined || this.#carriers.has(select) ? sidesOf(from) : undefined;
+    if (sides === undefined) return { key: await this.#parse(rowHash(this.#order.columns.ofTable(from), read)) };
+    for (const side of sides) this.#sideToTie.set(side, await this.#tieOfTable(side));
+    const sortedFirst = sides.toSorted((a, b) => Number(this.#isSorted(b)) - Number(this.#isSorted(a)));
+    const keys = sortedFirst.map((side) => `${quoteName(nameOf(side))}.${TIE}`);
+    return { key: await this.#parse(packed(keys)), sides };
+  }
+
+  /** `read` are the names that the reader of the table uses, unless it has a star. */
+  async #tieOfTable(table: TableTree, read?: readonly string[]): Promise<Tie> {
+    const input = this.#order.queryOf(table);
     if (input !== undefined && this.#canCarry(input)) {
       this.#carriers.add(input);
       await this.add(input);
       return { key: TIE_COLUMN };
     }
-    const isOrdered = input === undefined || (await this.addSorts(input)) || (await this.#addBranches(input));
-    if (!isOrdered)
-      return {
-        key: TIE_COLUMN,
-        computed: await this.#hash(from),
-        isInteger: this.#order.columns.ofTable(from).every(({ variation }) => variation === "fixed"),
-      };
-    return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`), isInteger: true };
+    if (input === undefined || (await this.addSorts(input)) || (await this.#addBranches(input)))
+      return { key: TIE_COLUMN, computed: await this.#parse(`${INPUT_POSITION}()`), isInteger: true };
+    const columns = this.#order.columns.ofTable(table);
+    const isInteger = columns.every(({ variation }) => variation === "fixed");
+    return { key: TIE_COLUMN, computed: await this.#parse(rowHash(columns, read)), isInteger };
+  }
+
+  /** Whether a sort decides the order of a table, or that of a side of the join that it reads. */
+  #isSorted(table: TableTree): boolean {
+    const query = this.#order.queryOf(table);
+    return this.#order.reorderingQueries(query === undefined ? [] : [query]).some((each) => {
+      const sides = this.#selectToTie.get(each)?.sides ?? [];
+      return ordersOf(each).length > 0 || sides.some((side) => this.#isSorted(side));
+    });
   }
 
   /**
    * The branches of a union follow each other, even if one has no order of its own. That one is sorted by its values, unless
-   * they can vary. Returns whether the rows then have an order.
+   * they are random. Returns whether the rows then have an order.
    */
   async #addBranches(query: QueryTree): Promise<boolean> {
     const { columns } = this.#order;
     const branches = this.#order.reorderingQueries([query]);
-    const isFixed = (branch: QueryTree) =>
+    const canBeSorted = (branch: QueryTree) =>
       (isSelect(branch) ? columns.ofTable(branch.from_table) : columns.ofQuery(branch)).every(
-        ({ variation }) => variation === "fixed",
+        ({ variation }) => variation !== "random",
       );
     const unordered = branches.filter((branch) => ordersOf(branch).length === 0);
-    if (!this.#readsUnion(query, branches) || !unordered.every(isFixed)) return false;
+    if (!this.#readsUnion(query, branches) || !unordered.every(canBeSorted)) return false;
     for (const branch of branches) {
       if (unordered.includes(branch)) this.#sorts.add(branch);
       else await this.addSorts(branch);
@@ -165,15 +201,17 @@ class TiePlan {
     return another !== undefined || (input !== undefined && this.#readsUnion(input, reordering));
   }
 
-  /** Whether a query has a window, or reads one, and neither adds nor reorders rows after that. */
+  /** Whether a query has a window or a join, or reads one, and neither adds nor reorders rows after that. */
   #canCarry(query: QueryTree): query is SelectTree {
     if (!isSelect(query) || !canChange(query) || ordersOf(query).length > 0 || distinctOf(query) !== undefined)
       return false;
     const own = ownExpressions(query);
     if (own.some((node) => traitsOfTree(node, this.#analyzer.functions).includes("generator"))) return false;
     if (own.some((node) => node.class === "WINDOW" && keysOfWindow(node).length > 0)) return true;
+    if (this.#groups(query)) return false;
+    if (isJoin(query.from_table)) return sidesOf(query.from_table) !== undefined;
     const input = this.#order.queryOf(query.from_table);
-    return input !== undefined && !this.#groups(query) && this.#canCarry(input);
+    return input !== undefined && this.#canCarry(input);
   }
 
   /** Whether the ties of a sort can follow the order of its own input. */
@@ -192,21 +230,6 @@ class TiePlan {
     return select.group_expressions.length > 0 || groupsByAll(select) || ownExpressions(select).some(isAggregate);
   }
 
-  /** Returns a hash of the fixed columns. The others follow by their values, unless they are random. */
-  async #hash(from: TableTree): Promise<ExpressionTree> {
-    const columns = this.#order.columns.ofTable(from);
-    const varying = columns.filter(({ variation }) => variation !== "fixed");
-    const isLeftOut = ({ name }: VaryingColumn) => varying.some((other) => sameName(other.name, name));
-    const names = varying.map(({ name }) => `lower(${quoteString(name)})`);
-    const fixed = names.length === 0 ? "*" : `lambda c: lower(c) NOT IN (${names.join(", ")})`;
-    const keys = columns
-      .filter((column) => isLeftOut(column) && column.variation !== "random" && column.name !== "")
-      .map(({ name, table }) => (table ? `${quoteName(table)}.${quoteName(name)}` : quoteName(name)));
-    if (!columns.every(isLeftOut)) keys.unshift(`CAST(hash(*COLUMNS(${fixed})) >> 1 AS BIGINT)`);
-    const fields = keys.map((key, index) => `key${index} := ${key}`);
-    return this.#parse(keys.length > 1 ? `struct_pack(${fields.join(", ")})` : `coalesce(${keys[0] ?? 0})`);
-  }
-
   async #parse(expression: string): Promise<ExpressionTree> {
     const { select_list: items } = (await this.#analyzer.parse(`SELECT ${expression}`)) as SelectTree;
     return items[0] as ExpressionTree;
@@ -215,15 +238,18 @@ class TiePlan {
   async apply(tree: QueryTree): Promise<QueryTree> {
     if (this.#selectToTie.size + this.#sorts.size === 0) return tree;
     const template = (await this.#analyzer.parse("FROM (SELECT 1) ORDER BY COLUMNS(*)")) as SelectTree;
-    const asTable = (node: SelectTree, { alias, table_name = "" }: TableTree): TableTree => ({
+    const asTable = (node: SelectTree, like: TableTree): TableTree => ({
       ...template.from_table,
-      alias: alias || table_name,
+      alias: nameOf(like),
       subquery: { ...template.from_table.subquery, node },
     });
-    const readers = new Set(
-      Array.from(this.#selectToTie.keys(), (select) => (select as SelectTree).from_table as object),
-    );
+    const readers = new Set<object>(Array.from(this.#selectToTie.keys(), (select) => (select as SelectTree).from_table));
     const replace = (node: object): object | undefined => {
+      const side = this.#sideToTie.get(node);
+      if (side !== undefined) {
+        const table = rewriteChildren(node as TableTree, replace);
+        return side.computed === undefined ? table : asTable(keyedRows(table, side.computed), table);
+      }
       const commonTable = "table_name" in node ? this.#order.queryOf(node as TableTree) : undefined;
       // A common table that carries the key may have other readers.
       if (commonTable !== undefined && this.#carriers.has(commonTable) && !readers.has(node))
@@ -238,7 +264,7 @@ class TiePlan {
 
   #withTie(
     original: SelectTree,
-    { key, computed, isInteger = false }: Tie,
+    { key, computed, isInteger = false, sides = [] }: Tie,
     replace: (node: object) => object | undefined,
     asTable: (node: SelectTree, like: TableTree) => TableTree,
   ): SelectTree {
@@ -250,11 +276,11 @@ class TiePlan {
     };
     const select = rewriteChildren(original, withKey);
     const from = select.from_table;
+    const keyedTables = key === TIE_COLUMN ? [from] : sides;
     const items = select.select_list.map((item) => {
       if (removesDuplicates(original) && item.function_name === "first") return firstBy(item, key, isInteger);
-      const isAll =
-        item.class === "STAR" && (!item.relation_name || sameName(from.alias || from.table_name, item.relation_name));
-      return isAll && key === TIE_COLUMN ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] } : item;
+      const hasTie = (table: TableTree) => !item.relation_name || sameName(nameOf(table), item.relation_name);
+      return item.class === "STAR" && keyedTables.some(hasTie) ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] } : item;
     });
     if (this.#carriers.has(original)) items.push({ ...key, alias: TIE });
     const modifiers = select.modifiers.map((modifier) =>
@@ -266,9 +292,13 @@ class TiePlan {
     if (computed === undefined) return result;
     // Below the positions, a filter can still skip row groups.
     const filter = canMoveFilter(select) ? select.where_clause : null;
-    const keyed = { ...selectTree(STAR, from), select_list: [STAR, { ...computed, alias: TIE }], where_clause: filter };
+    const keyed = { ...keyedRows(from, computed), where_clause: filter };
     return { ...result, from_table: asTable(keyed, from), where_clause: filter === null ? select.where_clause : null };
   }
+}
+
+function keyedRows(table: TableTree, key: ExpressionTree): SelectTree {
+  return { ...selectTree(STAR, table), select_list: [STAR, { ...key, alias: TIE }] };
 }
 
 /** Orders a call of `first`. With `arg_min_null`, DuckDB keeps an integer for each value instead of a sort key, which is faster. */

@@ -32,6 +32,8 @@ export interface Lineage {
   readonly functions: FunctionCatalog;
   /** Returns the query of a subquery or of a common table. */
   queryOf(table: TableTree): QueryTree | undefined;
+  /** Returns the names that the definition of a common table gives to its first columns. */
+  namesOf(table: TableTree): readonly string[] | undefined;
   /** Returns the columns of one of Volley's tables. */
   storedColumns(table: TableTree): readonly VaryingColumn[] | undefined;
 }
@@ -63,7 +65,7 @@ export class VaryingColumns {
     const query = this.#lineage.queryOf(table);
     const columns = query === undefined ? this.#lineage.storedColumns(table) : this.ofQuery(query);
     return (columns ?? [{ name: "", variation: "fixed" }]).map(({ name, variation }, index) => ({
-      name: table.column_name_alias?.[index] ?? name,
+      name: table.column_name_alias?.[index] ?? this.#lineage.namesOf(table)?.[index] ?? name,
       variation,
       table: table.alias || table.table_name,
     }));

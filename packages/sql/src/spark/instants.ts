@@ -14,8 +14,10 @@ export function hasZone(text: string): string {
 export function parseInstant(text: string): string {
   // DuckDB would also take 01-02-03 for a day of the year 1, and the hour 24 for the next midnight.
   const isInvalid = `ltrim(${text}, ' ') NOT LIKE '____-%' OR contains(${text}, ' 24:') OR contains(${text}, 'T24:')`;
+  // DuckDB accepts a space after a time, but not after a day.
+  const trimmed = `CASE WHEN ${text} LIKE '% ' THEN rtrim(${text}, ' ') ELSE ${text} END`;
   return `CASE WHEN ${isInvalid} THEN NULL WHEN ${hasZone(text)} THEN TRY_CAST(${text} AS TIMESTAMPTZ)
-    ELSE ${instantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;
+    ELSE ${instantAt(`TRY_CAST(${trimmed} AS TIMESTAMP)`)} END`;
 }
 
 /** Returns the instant of a local TIMESTAMP. If the clock shows it twice, Spark takes the first, and DuckDB the second. */

@@ -5,10 +5,17 @@ import { VolleyError } from "volley";
 /** Unlike RE2's, Java's `\s` includes the vertical tab, and its dot excludes every line terminator. */
 const SPACES = String.raw`\t-\r `;
 const DOT = String.raw`[^\n\r\x{85}\x{2028}\x{2029}]`;
+const END = String.raw`(?:(?:\r\n|[\n\r\x{85}\x{2028}\x{2029}])?$)`;
 const TOKEN = /\\Q[\s\S]*?(?:\\E|$)|\\u[\da-fA-F]{4}|\\[\s\S]|\(\?<?[=!]|\[\^?\]?|&&|[\s\S]/g;
 
-/** @throws INVALID_ARGUMENT for a construct that RE2 lacks, or would read in another way */
-export function toRe2(regex: string): string {
+/**
+ * Java's `$` also matches before a final line terminator. RE2 can only consume that, which changes the matched text, so it
+ * is done only with `isTest`, for a pattern of which it only matters whether it matches.
+ *
+ * @throws INVALID_ARGUMENT for a construct that RE2 lacks, or would read in another way
+ */
+export function toRe2(regex: string, isTest = false): string {
+  const endsText = isTest && !/\(\?[a-z]*m/.test(regex);
   const matchesAll = /\(\?[a-z]*s/.test(regex);
   let isInClass = false;
   return regex.replace(TOKEN, (token) => {
@@ -23,6 +30,7 @@ export function toRe2(regex: string): string {
     if (token === "]") isInClass = false;
     if (token === "\\s") return isInClass ? SPACES : `[${SPACES}]`;
     if (token === "\\S" && !isInClass) return `[^${SPACES}]`;
+    if (token === "$" && !isInClass && endsText) return END;
     if (token === "." && !isInClass && !matchesAll) return DOT;
     return token.replace(/^\\u(.{4})$/, "\\x{$1}");
   });

@@ -3,7 +3,7 @@
 import type { DuckDBDataChunk, DuckDBScalarFunction, DuckDBVector } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
-import { rowMapper } from "volley/internal";
+import { rowMapper, warnOnce } from "volley/internal";
 import { duckdb } from "../base/duckdb.js";
 import { fromJs } from "../types/from-js.js";
 import { nativeType, type SqlType, transferType } from "../types/sql-type.js";
@@ -22,6 +22,8 @@ export interface UserFunction extends FunctionSignature {
   readonly f: (values: readonly unknown[]) => unknown;
   /** Whether `f` is also called if an argument is null. */
   readonly passNulls: boolean;
+  /** Set if `f` has a case for null that it is not going to get. It receives the arguments of each call that is left out. */
+  readonly tryNulls?: ((values: readonly unknown[]) => void) | undefined;
   /** Set if `f` counts its calls in a task, so that no other slot may make some of them. */
   readonly isSerial: boolean;
   /** The macro around the function. A query still calls it if DuckDB could not export its plan. */
@@ -85,7 +87,7 @@ function dispatcher(
 }
 
 function chunkFunction(
-  { args, returns, passNulls }: UserFunction,
+  { args, returns, passNulls, tryNulls }: UserFunction,
   map: (calls: unknown[][]) => Iterable<unknown>,
 ): ChunkFunction {
   const readers = args.map((type, index) => toJs(type, { bigints: false, label: `argument ${index + 1} of a udf` }));
@@ -98,6 +100,7 @@ function chunkFunction(
     for (let row = 0, rows = input.rowCount; row < rows; row++) {
       const values = columns.map((column) => column[row]);
       if (!passNulls && values.includes(null)) {
+        tryNulls?.(values);
         vector.setItem(row, null);
       } else {
         calls.push(values);
@@ -108,6 +111,23 @@ function chunkFunction(
     for (const result of map(calls)) vector.setItem(calledRows[index++] as number, toResult(result));
     output.flush();
   };
+}
+
+/** Reports a function that has another result than null for arguments of which one is null. */
+export function tryNulls(f: (...args: unknown[]) => unknown, values: readonly unknown[]): void {
+  let result: unknown;
+  try {
+    result = callUserFunction(f, values);
+  } catch {
+    // It has no case for this argument, so null is its only result.
+    return;
+  }
+  if (result === null || result === undefined) return;
+  warnOnce(
+    "DEFAULT_IGNORED",
+    "a udf has a result for a null argument, but is not called for nulls, so such rows get null. " +
+      "To call it, pass passNulls: true. To get null, pass passNulls: false",
+  );
 }
 
 export function callUserFunction(f: (...args: unknown[]) => unknown, values: readonly unknown[]): unknown {

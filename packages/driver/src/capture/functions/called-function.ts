@@ -12,7 +12,15 @@ import { readVariable } from "./bindings.js";
  * `path` is a variable that `caller` captures, followed by members of modules or plain objects, as in `["prices", "net"]`.
  * Returns undefined if that is not a function, or one of Volley, of Node or of a package.
  */
-export function calledFunction(caller: Function, [name = "", ...members]: readonly string[]): Function | undefined {
+export function calledFunction(caller: Function, path: readonly string[]): Function | undefined {
+  const value = capturedValue(caller, path);
+  if (typeof value !== "function") return undefined;
+  const url = withInspector((inspector) => urlOf({ inspector }, value));
+  return url.startsWith("node:") || isPackageFile(url) || isOwnFile(scriptPath(url)) ? undefined : value;
+}
+
+/** Returns the value at such a path, or undefined if it cannot be read without running the user's code. */
+export function capturedValue(caller: Function, [name = "", ...members]: readonly string[]): unknown {
   return withInspector((inspector) => {
     const scope = inspector.functionSnapshot(caller).scopes.find(({ object }) => Object.hasOwn(object, name));
     let value = readVariable(scope?.object ?? {}, name);
@@ -20,8 +28,6 @@ export function calledFunction(caller: Function, [name = "", ...members]: readon
       if (typeof value !== "object" || value === null || types.isProxy(value) || isInstance(value)) return undefined;
       value = readMember(value, member).value;
     }
-    if (typeof value !== "function") return undefined;
-    const url = urlOf({ inspector }, value);
-    return url.startsWith("node:") || isPackageFile(url) || isOwnFile(scriptPath(url)) ? undefined : value;
+    return value;
   });
 }

@@ -8,7 +8,7 @@ import type { Operand } from "../operand.js";
 import { eachItem, once } from "../templates.js";
 import { bround, round, shift } from "../typed-functions.js";
 import { asBigint, asInteger, entry, native, type SparkFunction, unlessNull } from "./entry.js";
-import { calculate, integralDivision } from "./operators.js";
+import { calculate, calculateUnchecked, integralDivision } from "./operators.js";
 
 /** Spark's logarithm is null where DuckDB's is NaN or infinite. */
 const positive = (x: Operand) => `nullif(greatest(${asDouble(x)}, 0), 0)`;
@@ -182,5 +182,5 @@ export const NUMBER_FUNCTIONS = {
   sqrt: ofDouble("sqrt"),
   tan: ofDouble("tan"),
   tanh: ofDouble("tanh"),
-  try_divide: entry("finite finite", (x, y) => calculate("/", x, y.with(`nullif(${y}, 0)`))),
+  try_divide: entry("finite finite", (x, y) => calculateUnchecked("/", x, y.with(`nullif(${y}, 0)`))),
 } satisfies Record<string, SparkFunction>;

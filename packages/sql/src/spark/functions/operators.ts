@@ -31,6 +31,7 @@ import {
   isNumber,
   wrongType,
 } from "../conversions.js";
+import { connect, unlessByZero } from "../division.js";
 import { hasZone } from "../instants.js";
 import { frameOffset, hasTimeUnit, movedDate, movedInstant } from "../intervals.js";
 import {
@@ -194,6 +195,13 @@ function arithmeticType(operator: ArithmeticOperator, left: Operand, right: Oper
 }
 
 export function calculate(operator: ArithmeticOperator, left: Operand, right: Operand): string {
+  const divides = (operator === "/" || operator === "%") && left.type.id !== "UNKNOWN" && isNumber(right);
+  const write = (x: Operand, y: Operand) => calculateUnchecked(operator, x, y);
+  return divides ? unlessByZero(left, right, write) : write(left, right);
+}
+
+/** Like `calculate`, for a divisor that is never 0. */
+export function calculateUnchecked(operator: ArithmeticOperator, left: Operand, right: Operand): string {
   const both = [left, right];
   const type = arithmeticType(operator, left, right);
   if (operator === "-" && left.type.id === "DATE" && right.type.id === "DATE")
@@ -360,8 +368,9 @@ export function integralDivision(...operands: Operand[]): string {
   const [left, right] = operands as [Operand, Operand];
   const other = operands.find((operand) => !isExact(operand) && !isOneOf(operand.type, "UNKNOWN", "SQLNULL"));
   if (other !== undefined) throw wrongType("div", "integers and decimals", other.type);
-  if (operands.some(isDecimal)) return integralQuotient(exact(left), exact(right));
-  return `CAST(CAST(${left.sql} AS BIGINT) // ${right.sql} AS BIGINT)`;
+  const write = (x: Operand, y: Operand) =>
+    operands.some(isDecimal) ? integralQuotient(exact(x), exact(y)) : `CAST(CAST(${x} AS BIGINT) // ${y} AS BIGINT)`;
+  return has(operands, "UNKNOWN") ? write(left, right) : unlessByZero(left, right, write);
 }
 
 export function concatenation(...operands: Operand[]): string {
@@ -446,6 +455,8 @@ export const OPERATORS = {
   sort_key: operation(({ sql, type }) => sortKey(sql, type)),
 
   // Only SQL text needs these.
+  AND: operation((left, right) => connect("AND", left.sql, right.sql), { isComparison: true }),
+  OR: operation((left, right) => connect("OR", left.sql, right.sql), { isComparison: true }),
   frame_offset: operation(({ sql, type }) => (type.id === "INTERVAL" ? frameOffset(sql) : sql)),
   searched: operation(searched),
   searched_time: operation(searchedTime, { typedBy: String }),

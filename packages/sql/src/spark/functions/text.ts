@@ -274,7 +274,7 @@ export const TEXT_FUNCTIONS = {
   replace: entry("text part part?", (text, search, by: Sql = "''") => `replace(${text}, ${search}, ${by})`),
   reverse: entry("text | list | integer", reversed),
   right: textEnd("right"),
-  rlike: native("regexp_matches", "text regex", { constant: REGEX }),
+  rlike: native("regexp_matches", "text regex", { constant: { index: 1, convert: (regex) => [toRe2(regex, true)] } }),
   rpad: padding("rpad"),
   rtrim: trimming("rtrim"),
   sha1: entry("text | bytes", (x) => `sha1(${asBytes(x)})`),

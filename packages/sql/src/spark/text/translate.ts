@@ -455,7 +455,7 @@ class Translator {
 
   #regexMatch(rest: Token[], previous: Term): Term {
     const pattern = rest.splice(0, is(rest[2], "||") ? 3 : 2).slice(1);
-    const [regex] = this.#constant(pattern, { convert: (text) => [toRe2(text)] }, "RLIKE");
+    const [regex] = this.#constant(pattern, { convert: (text) => [toRe2(text, true)] }, "RLIKE");
     if (previous.keyword === undefined) return { sql: `~ ${regex}` };
     previous.sql = "";
     return { sql: `!~ ${regex}` };

@@ -16,9 +16,10 @@ import {
   stringConstant,
 } from "../../logical/syntax-tree.js";
 import { type OperationName, SPARK_FUNCTIONS } from "../function-table.js";
-import { replaceCalls, TYPED, unquoted } from "./placeholders.js";
+import { operationIn, replaceCalls, TYPED, unquoted } from "./placeholders.js";
 
 const OPERATORS: readonly OperationName[] = ["+", "-", "*", "/", "%", "//", "||"];
+const DIVISIONS: readonly (OperationName | undefined)[] = ["/", "%", "//", "div", "mod", "pmod"];
 const COMPARISONS: Readonly<Record<string, OperationName>> = {
   COMPARE_EQUAL: "=",
   COMPARE_NOTEQUAL: "<>",
@@ -35,7 +36,27 @@ const COMPARISONS: Readonly<Record<string, OperationName>> = {
 /** Returns the SQL of a translated query, with placeholders for its operators. */
 export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
   const framed = rewrite(await withColumnNames(tree, analyzer), withFrameOffsets);
-  return (await analyzer.print([rewrite(framed, asTypedOperation)])).join();
+  return (await analyzer.print([rewrite(rewrite(framed, asTypedOperation), withProtectedDivisions)])).join();
+}
+
+/** A filter stops at the first decisive operand by itself, and the planner must see its conditions as they are. */
+function withProtectedDivisions(node: object): object | undefined {
+  if (!isSelect(node)) return undefined;
+  const divides = (part: unknown) => findAll(part, isExpression).some((each) => DIVISIONS.includes(operationIn(each)));
+  const protect = (part: object): object | undefined => {
+    if (isSelect(part)) return part;
+    if (!isExpression(part) || part.class !== "CONJUNCTION" || !divides(part.children?.slice(1))) return undefined;
+    const operator = part.type === "CONJUNCTION_AND" ? "AND" : "OR";
+    const operands = rewrite(part.children ?? [], protect);
+    return { ...operands.reduce((left, right) => typedCall(operator, [left, right])), alias: part.alias };
+  };
+  const select = rewriteChildren(node, withProtectedDivisions);
+  return {
+    ...select,
+    select_list: rewrite(select.select_list, protect),
+    group_expressions: rewrite(select.group_expressions, protect),
+    modifiers: rewrite(select.modifiers, protect),
+  };
 }
 
 /** The offsets of a window's frame may be intervals, whose hours Spark counts differently. */
