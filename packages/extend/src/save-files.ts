@@ -9,6 +9,7 @@ import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 import type { SaveOptions, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 import { type Planner, plannerOf } from "./planner.js";
+import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { type TaskOutput, type WrittenPartition, writePartition } from "./task/output.js";
 
 /** The options of `saveFiles`. */
@@ -30,6 +31,12 @@ export interface SaveFilesOptions<P = undefined> extends SaveOptions {
   readonly log?:
     | { begin(): Promise<void>; commit(files: Parameters<TableLog["commit"]>[0], results: unknown[]): Promise<void> }
     | undefined;
+  /**
+   * May refuse the commit to a plain directory. It receives the results of the tasks, and the listings whose files are replaced.
+   *
+   * @internal
+   */
+  readonly check?: ((results: unknown[], replaced: readonly InputListing[]) => Promise<void>) | undefined;
 }
 
 interface Params {
@@ -76,7 +83,7 @@ export async function saveFiles<T, R, P = undefined>(
   write: (batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: P) => R | PromiseLike<R>,
   { name = "saveFiles", mode, signal, prepare, singleFile, ...internal }: SaveFilesOptions<P> = {},
 ): Promise<R[]> {
-  const { log } = internal;
+  const { log, check } = internal;
   requireRdd(rdd, name);
   requireAnyFunction(write, name);
   const target: unknown = path instanceof URL ? path.href : path;
@@ -91,6 +98,7 @@ export async function saveFiles<T, R, P = undefined>(
     mode,
     singleFile,
     log: log && { begin: log.begin, commit: (files) => log.commit(files, results) },
+    check: check && ((replaced) => check(results, replaced)),
     sink: () => collect(),
     filesOf([row], partition) {
       const { result, files } = row as WrittenPartition<R>;

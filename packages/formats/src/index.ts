@@ -90,7 +90,7 @@ export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-lim
 /** @internal */
 export { BadRecords, Rejection } from "./read/bad-records.js";
 /** @internal */
-export { warnOfReplacedColumns } from "./read/directory-columns.js";
+export { checkReplacedValue, warnOfReplacedColumns } from "./read/directory-columns.js";
 /** @internal */
 export {
   type CheckedRecords,
@@ -132,3 +132,5 @@ export {
 } from "./table/table-snapshot.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";
+export { refuseRoundedDeltaRows } from "./save/rounded-rows.js";
+export { type UpsertPart, upsertParts } from "./save/upsert-parts.js";

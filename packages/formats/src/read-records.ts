@@ -43,10 +43,10 @@ import {
   typeOfSchema,
   type ValueType,
   type ZodSchema,
-} from "volley/schema";
+ containsKind, withTimeZone } from "volley/schema";
 import { JSON_TYPE } from "./base/json-columns.js";
 import { checkFormatOptions, invalidOptions } from "./base/options.js";
-import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
+import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
@@ -71,7 +71,10 @@ import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
-type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown> & Pick<ReadSettings, "readsTimesAsText">;
+type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown> & Pick<ReadSettings, "readsTimesAsText"> & {
+  /** The zone of text without one, if a SQL session reads the files. */
+  readonly timeZone?: string | undefined;
+};
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -109,7 +112,7 @@ export function readRecordFiles<T>(
   format: FileFormat,
   files: readonly InputFile[],
   method: string,
-  options: ReadCsvOptions<T>,
+  options: ReadCsvOptions<T> & Pick<ReadOptions, "timeZone">,
   usedFields?: readonly string[],
 ): RDD<T> {
   return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, {
@@ -160,6 +163,7 @@ function declareTypeOfFiles(
   options: ReadOptions,
 ) {
   const { pathColumn: name } = options;
+  declareReaderSchema(rows, options.schema as ZodSchema | undefined);
   const added: Field[] = name === undefined ? [] : [{ name, type: { kind: "string" } }];
   return declareRowType(rows, findType, options.schema as ZodSchema | undefined, added);
 }
@@ -336,7 +340,10 @@ function readTable(
 function readSettings(context: VolleyContext, format: FileFormat, method: string, options: ReadOptions): ReadSettings {
   const { header = true, multiLine = true, badRecords = "fail", nullValue = "" } = options;
   const schema = options.schema as ZodSchema | undefined;
-  const type = schema === undefined ? undefined : typeOfSchema(schema, "in");
+  const { timeZone = "UTC" } = options;
+  const declared = schema === undefined ? undefined : typeOfSchema(schema, "in");
+  const isZoned = declared !== undefined && timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
+  const type = isZoned ? withTimeZone(declared, timeZone) : declared;
   if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
     throw invalidOptions(method, "schema must describe an object, such as z.object({ id: z.number() })");
   if (format === "csv" && type?.kind === "struct" && !header) {
@@ -364,7 +371,8 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: options.columns?.slice(),
     readsTimesAsText: options.readsTimesAsText,
-    isInlined: isOptimized(context, "inlineDecoding"),
+    // The inlined readers parse dates in UTC.
+    isInlined: isOptimized(context, "inlineDecoding") && !isZoned,
     compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,
     pathColumn: options.pathColumn,

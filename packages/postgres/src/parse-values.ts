@@ -23,8 +23,9 @@ export const ARRAY_TYPES_QUERY = `
 /**
  * Returns the parsers by type OID. Other types, including `numeric`, stay text. The parsers of `pg` are not used, because
  * they read dates in the local time zone and round arrays of decimals. `requested` decides whether timestamps are text.
+ * A warning of rounded times names `column`.
  */
-export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKNOWN_TYPE): ReadonlyMap<number, Parser> {
+export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKNOWN_TYPE, column?: string): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
     BOOL,
@@ -48,7 +49,7 @@ export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKN
   ]);
   for (const oid of [INT2, INT4, OID, FLOAT4, FLOAT8]) parsers.set(oid, Number);
   parsers.set(DATE, timeParser("date", requested));
-  for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timeParser("timestamp_us", requested));
+  for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timeParser("timestamp_us", requested, column));
   for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, parseJson);
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
   for (const { array, element } of arrayTypes) {
@@ -61,9 +62,9 @@ export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKN
 }
 
 /** The session's time zone is UTC. */
-function timeParser(stored: "date" | "timestamp_us", requested: ValueType): Parser {
+function timeParser(stored: "date" | "timestamp_us", requested: ValueType, column?: string): Parser {
   const tick = tickOf(stored);
-  const read = timeReader(tick, requested);
+  const read = timeReader(tick, requested, column);
   return (text) => {
     const [, year, month, day, hour = 0, minute = 0, second = 0, fraction = "", era] = TIMESTAMP.exec(text) ?? [];
     const date = new Date(0);

@@ -103,12 +103,12 @@ function rowValidator(schema: ZodSchema, purpose: string): (row: PostgresRow) =>
 
 /** Returns a function that finds the parser of a column, which depends on whether the schema asks for text. */
 function parserFinder(arrayTypes: readonly ArrayType[], row: ValueType): (field: Field) => Parser | undefined {
-  const usual = createParsers(arrayTypes);
   return (field) => {
     let type = typeOfPart(row, field);
     while (type.kind === "list") type = type.item;
-    const isText = type.kind === "string" && usual.has(field.dataTypeID);
-    return (isText ? createParsers(arrayTypes, type) : usual).get(field.dataTypeID);
+    // Only an array needs the parsers of array types, of which a database may have many.
+    const own = arrayTypes.filter(({ array }) => array === field.dataTypeID);
+    return createParsers(own, type, field.name).get(field.dataTypeID);
   };
 }
 

@@ -1,5 +1,6 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
+import { declareTable } from "./rounded-rows.js";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { createSourceAsync, declareFacts, type Planner, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
@@ -57,6 +58,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
       let snapshot: HeldSnapshot | undefined;
       try {
         const table = await findTable(connection, settings.table);
+        declareTable(rows, url, table.name);
         const sqlTypeOf = (name: string) => table.columns.find((column) => column.name === name)!.type;
         fields = selectedColumns(table, settings).map((name) => ({ name, type: typeOfColumn(sqlTypeOf(name)) }));
         if (partitionColumn !== undefined) snapshot = await exportSnapshot(context, url, purpose);
@@ -73,7 +75,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
       }
     });
   const schema = options.schema as ZodSchema | undefined;
-  const rows = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
+  const rows: RDD<T> = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
   declareFacts(rows, { morePartitions });
   const findType = (planner: Planner) => planner.numPartitions(rows).then(() => ({ kind: "struct", fields }) as const);
   return declareRowType(rows, findType, schema);

@@ -1,4 +1,4 @@
-import { type RDD, VolleyError } from "volley";
+import { type ActionOptions, type RDD, VolleyError } from "volley";
 import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
 import { warnInProcess } from "volley/internal";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
@@ -7,6 +7,7 @@ import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commi
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { requireStorableField } from "./format-values.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
+import { refuseRoundedRows } from "./rounded-rows.js";
 import { type SavePlan, stageRows } from "./save-task.js";
 import { createStagingTable, dropStagingTable, newStagingTable, TAG_COLUMN } from "./staging-table.js";
 import { requireUniqueKey } from "./upsert.js";
@@ -28,7 +29,10 @@ import { requireUniqueKey } from "./upsert.js";
 export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
   validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "key", "schema", "jsonText", "signal"]);
   const options = { ...given, key: given.key && upsertKey("saveToPostgres", given) };
-  return withRdd(rows, "saveToPostgres", options, (rdd) => saveRows(rdd, options, "saveToPostgres"));
+  // A schema describes the usual values of the rows, and not their text.
+  const { exactRdd } = Object(rows) as { exactRdd?: (options: ActionOptions) => Promise<RDD<T>> };
+  const source = exactRdd === undefined || options.schema !== undefined ? rows : { rdd: exactRdd.bind(rows) };
+  return withRdd(source, "saveToPostgres", options, (rdd) => saveRows(rdd, options, "saveToPostgres"));
 }
 
 /**
@@ -55,6 +59,7 @@ export async function saveRows(
     const staging = declareFacts(mapBatchesAsync([rdd, plans], stage, { name }), { reads: "serializes" });
     const staged = await staging.collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
+    await refuseRoundedRows(rdd, plan, options, name);
     await commitRows(connection, plan, () => moveRows(connection, plan, staged), options, beforeInsert);
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.

@@ -48,3 +48,5 @@ export {
   kindOf,
   reorderedKeys,
 } from "./values.js";
+export { withTimeZone } from "./local-times.js";
+export { type RoundedTarget, roundedColumnProblem, roundingReporter } from "./rounded-columns.js";

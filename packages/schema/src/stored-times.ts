@@ -1,6 +1,7 @@
 /** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
 
-import { parseIsoDate, warnOnce } from "volley/internal";
+import { parseIsoDate } from "volley/internal";
+import { roundingReporter } from "./rounded-columns.js";
 import type { StoredType } from "./stored-type.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ScalarType, ValueType } from "./type.js";
@@ -10,15 +11,6 @@ const MILLISECOND = 1_000_000n;
 const SECOND = 1000n * MILLISECOND;
 const DAY = 86_400n * SECOND;
 
-const DROPPED_DIGITS =
-  "some timestamps have digits below a millisecond, which a Date cannot hold, so they were rounded down. " +
-  "To keep all digits, read the column as text: with z.iso.datetime() in a schema, or with a cast in SQL";
-
-/** Has the driver warn, once, that a timestamp has lost digits. */
-export function warnOfDroppedDigits(): void {
-  warnOnce("PRECISION_LOST", DROPPED_DIGITS);
-}
-
 /** Returns the nanoseconds in one unit of a date or timestamp type. */
 export function tickOf(stored: StoredType): bigint {
   return stored === "date" ? DAY : stored.endsWith("ms") ? MILLISECOND : stored.endsWith("us") ? 1000n : 1n;
@@ -26,22 +18,24 @@ export function tickOf(stored: StoredType): bigint {
 
 /**
  * Returns a function that converts a count of `tick` nanoseconds since 1970. The result is ISO 8601 text with all digits
- * if `requested` is a string type. Otherwise it is a Date, and the driver warns if that drops digits.
+ * if `requested` is a string type. Otherwise it is a Date, and the driver warns if that drops digits of `column`.
  *
  * @example timeReader(1000n, { kind: "string" })(1n) // "1970-01-01T00:00:00.000001Z"
  */
-export function timeReader(tick: bigint, requested: ValueType): (ticks: number | bigint) => Date | string {
+export function timeReader(tick: bigint, requested: ValueType, column?: string): (ticks: number | bigint) => Date | string {
   if (requested.kind === "string") return textReader(tick, requested);
   if (tick >= MILLISECOND) {
     const milliseconds = Number(tick / MILLISECOND);
     return (ticks) => new Date(Number(ticks) * milliseconds);
   }
+  const isDeclared = requested.kind === "date";
+  const report = roundingReporter("timestamps", column === undefined ? undefined : { name: column, isDeclared });
   const perMillisecond = MILLISECOND / tick;
   return (stored) => {
     const ticks = BigInt(stored);
     const rest = ticks % perMillisecond;
     const date = new Date(Number(ticks / perMillisecond - (rest < 0n ? 1n : 0n)));
-    if (rest !== 0n && isValidDate(date)) warnOfDroppedDigits();
+    if (rest !== 0n && isValidDate(date)) report();
     return date;
   };
 }

@@ -2,7 +2,8 @@
 
 import { parseIsoDate } from "volley/internal";
 import { normalizeDecimal, PRECISION_MAX, unscaledDecimal } from "./decimal.js";
-import { warnOfDroppedDigits } from "./stored-times.js";
+import { localTimeConverter } from "./local-times.js";
+import { roundingReporter } from "./rounded-columns.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
@@ -31,6 +32,8 @@ export const BOOLEAN_TEXTS = new Map(
   ["true", "True", "TRUE", "false", "False", "FALSE"].map((text) => [text, /^t/i.test(text)]),
 );
 
+const ZONE = /:\d\d(\.\d*)?\s*[^\d\s:.]/;
+
 const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>> = {
   number: parseNumber,
   int32: parseInteger,
@@ -44,13 +47,22 @@ const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>
 
 /** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
 export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
+  if (type.kind === "date" && type.timeZone !== undefined) return zonedDateParser(type.timeZone);
   return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
 }
 
 function parseDate(text: string): Date | string {
   const date = parseIsoDate(text);
-  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text)) warnOfDroppedDigits();
+  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text)) roundingReporter("timestamps")();
   return date ?? text;
+}
+
+function zonedDateParser(timeZone: string): (text: string) => Date | string {
+  const instantAt = localTimeConverter(timeZone);
+  return (text) => {
+    const date = parseDate(text);
+    return typeof date === "string" || ZONE.test(text) ? date : instantAt(date);
+  };
 }
 
 /** `Number` alone would also accept an empty string, spaces and hexadecimal. */

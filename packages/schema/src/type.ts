@@ -34,6 +34,8 @@ export interface ScalarType extends Flags {
   readonly stored?: StoredType;
   /** The number of digits after the seconds that a schema requires in the text of a timestamp. */
   readonly fractionDigits?: number;
+  /** @internal The zone in which the text of a Date is read if it has none. The default is UTC. */
+  readonly timeZone?: string;
   /** Whether an inferred bigint needs more than 64 bits. */
   readonly isWide?: boolean;
   /** The different kinds of a union whose kind is therefore `unknown`. */

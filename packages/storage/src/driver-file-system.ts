@@ -3,6 +3,7 @@
 import { tmpdir } from "node:os";
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type {
@@ -56,9 +57,9 @@ export class DriverFileSystem implements FileSystem {
   readonly #grants: FileGrants | undefined;
   readonly #waits: Omit<WaitTools, "checkCancelled">;
   readonly #warnedPatterns = new Set<string>();
-  readonly #warnOnce = (pattern: string, message: string): void => {
-    if (!this.#warnedPatterns.has(pattern)) this.#waits.warn?.("FILES_SKIPPED", message);
-    this.#warnedPatterns.add(pattern);
+  readonly #warnOnce = (pattern: string, message: string, code: WarningCode): void => {
+    if (!this.#warnedPatterns.has(`${code} ${pattern}`)) this.#waits.warn?.(code, message);
+    this.#warnedPatterns.add(`${code} ${pattern}`);
   };
 
   constructor(stores: Stores, grants?: FileGrants, waits: Omit<WaitTools, "checkCancelled"> = {}) {
@@ -68,11 +69,11 @@ export class DriverFileSystem implements FileSystem {
   }
 
   async listFiles(paths: string | URL | readonly (string | URL)[], options: ListFilesOptions = {}) {
-    const { subdirectories = "partitions", raw, includeHidden, isUnchecked, onSkipped } = options;
+    const { subdirectories = "partitions", raw, includeHidden, isUnchecked, isStream, onSkipped } = options;
     const files = await this.#list((cloud) =>
       findFiles(
         [paths].flat().map(pathText),
-        { subdirectories, raw, includeHidden, isUnchecked, onSkipped, warn: this.#warnOnce },
+        { subdirectories, raw, includeHidden, isUnchecked, isStream, onSkipped, warn: this.#warnOnce },
         localFileStore,
         cloud,
       ),

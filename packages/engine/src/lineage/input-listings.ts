@@ -55,6 +55,11 @@ export function setListings(node: RddNode, listings: readonly InputListing[]): v
   }
 }
 
+/** Returns what `setListings` has recorded for this node alone. */
+export function ownListingsOf(node: RddNode): readonly InputListing[] {
+  return nodeToListings.get(node) ?? [];
+}
+
 /** What decides the rows of a query, however it is planned. */
 export interface QueryDefinition {
   /** Its text, parameters, functions and settings, and the options of its readers. They are serialized like closures. */

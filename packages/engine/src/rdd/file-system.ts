@@ -12,6 +12,8 @@ export interface ListFilesOptions {
   readonly subdirectories?: "partitions" | "onlyPartitions" | "all" | "skip" | undefined;
   /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
   readonly includeHidden?: boolean | undefined;
+  /** @internal Whether a stream lists the files. What it skips is then only advice. */
+  readonly isStream?: boolean | undefined;
   /** @internal Receives the path of each subdirectory that is ignored. */
   readonly onSkipped?: ((path: string) => void) | undefined;
   /** Ignores extensions such as `.gz`, so that no file has a `codec`. */

@@ -1,5 +1,6 @@
 /** What RDDs need from their context. The driver implements these services, and so does the testkit. */
 
+import type { InputListing } from "../lineage/input-listings.js";
 import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
@@ -320,6 +321,8 @@ export interface SaveRequest {
   readonly singleFile?: boolean | undefined;
   /** @internal Takes the place of `mode` and of the commit protocol of plain directories. */
   readonly log?: TableLog | undefined;
+  /** @internal May refuse the commit. It receives the listings of the job's input whose files the save replaces. */
+  readonly check?: ((replaced: readonly InputListing[]) => Promise<void>) | undefined;
   /** A function receives the directory that tasks write to. */
   readonly node: RddNode | ((directory: string) => RddNode);
   readonly path: string;

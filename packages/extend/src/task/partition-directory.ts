@@ -6,8 +6,8 @@ import { describeValueAt } from "@volley/engine/lib/text/show-value.js";
 
 const NULL_VALUE = "__HIVE_DEFAULT_PARTITION__";
 const EMPTY_VALUE_WARNING =
-  "partitionBy: an empty string is saved as null, because Spark and Hive cannot read a directory name without a value. " +
-  "To tell the two apart, replace the empty string before saving";
+  "partitionBy: an empty string would be saved as null, because Spark and Hive cannot read a directory name without a value. " +
+  'Replace it before saving, as in value || "none", or with value || null if you mean null';
 /** The characters that Hive escapes on any platform, and the comma, which separates input paths. */
 const ESCAPED = /[\p{Cc}"#%'*/:=?\\{}[\]^<>|,]/gu;
 /** The limit of common file systems. It applies in cloud stores too, so that a table can be copied to a disk. */
@@ -16,7 +16,7 @@ const NAME_BYTES_MAX = 255;
 /**
  * Returns the relative directory for rows with these partition values. Special characters are percent-encoded, and null
  * is `__HIVE_DEFAULT_PARTITION__`. This is the inverse of `InputFile.partitionValues`, except that the empty string
- * becomes null, with a warning.
+ * fails the job with VALUE_BECOMES_NULL.
  *
  * @throws INVALID_DATA if a name would be longer than 255 bytes
  * @example partitionDirectory([["year", "2026"], ["route", "JFK/LAX"]]) // "year=2026/route=JFK%2FLAX"
@@ -42,7 +42,7 @@ function escapeKey(key: string): string {
 
 /** A string that spells a null marker is escaped, so that it stays a string. DuckDB also reads NULL as null. */
 function escapeValue(value: string | null): string {
-  if (value === "") warnOnce("VALUE_STORED_DIFFERENTLY", EMPTY_VALUE_WARNING);
+  if (value === "") warnOnce("VALUE_BECOMES_NULL", EMPTY_VALUE_WARNING);
   if (value === null || value === "") return NULL_VALUE;
   if (value === NULL_VALUE || value.toUpperCase() === "NULL") return value.replace(/^./, percentEncode);
   const escaped = value.replace(ESCAPED, percentEncode);

@@ -1,45 +1,94 @@
 /** Readers and writers both run a schema's transforms, so rows that pass through both are transformed twice. */
 
-import { warnInProcess } from "volley/internal";
-import { isZodSchema, type ZodSchema } from "volley/schema";
+import { isDeepStrictEqual } from "node:util";
+import type { RDD } from "volley";
+import { nodeOf, sourcesOf, warnInProcess, warnOnce } from "volley/internal";
+import { fieldOf, isRecord, isZodSchema, type ZodSchema } from "volley/schema";
 
 type Role = "reader" | "writer";
 
-/** Schemas that are derived with `extend` or `pick` share their transforms with the original. */
-const firstUses = new WeakMap<ZodSchema, Role | "reported">();
+/** A `transform`, or a check of the kind `overwrite`, such as `trim`. Schemas derived with `extend` or `pick` share them. */
+type Transform = object;
+
+/** The schema of a field, or without a name that of the whole row. */
+type Part = readonly [name: string | undefined, schema: ZodSchema];
+
+const firstUses = new WeakMap<Transform, Role | "reported">();
+const sourceToSchema = new WeakMap<object, ZodSchema>();
 
 /** Emits a warning, once per transform, when a reader and a writer have both been given it. */
 export function warnOfRepeatedTransforms(schema: ZodSchema | undefined, role: Role, method: string): void {
-  if (schema === undefined) return;
-  for (const [transform, field] of transformsIn(schema, undefined, new Set())) {
-    const first = firstUses.get(transform) ?? role;
-    firstUses.set(transform, first);
-    if (first === role || first === "reported") continue;
-    warnInProcess(
-      "TRANSFORM_REPEATED",
-      `${method}: the transform of ${field === undefined ? "the row" : `field ${JSON.stringify(field)}`} is used by ` +
-        "both a reader and a writer, so it runs twice on rows that pass through both. " +
-        "Describe the stored rows with a schema that has no transform",
-    );
-    firstUses.set(transform, "reported");
+  for (const [name, part] of schema === undefined ? [] : partsOf(schema)) {
+    for (const transform of transformsIn(part).filter(isTransformSchema)) {
+      const first = firstUses.get(transform) ?? role;
+      firstUses.set(transform, first);
+      if (first === role || first === "reported") continue;
+      warnInProcess(
+        "TRANSFORM_SHARED",
+        `${method}: the transform of ${describePart(name)} is used by both a reader and a writer, so it runs twice on ` +
+          "rows that pass through both. Describe the stored rows with a schema that has no transform",
+      );
+      firstUses.set(transform, "reported");
+    }
   }
 }
 
-/** Yields each transform with the outermost field that contains it. */
-function* transformsIn(
-  schema: ZodSchema,
-  field: string | undefined,
-  visited: Set<ZodSchema>,
-): Generator<[ZodSchema, string | undefined]> {
-  if (visited.has(schema)) return;
+export function declareReaderSchema(source: RDD<unknown>, schema: ZodSchema | undefined): void {
+  if (schema !== undefined) sourceToSchema.set(nodeOf(source), schema);
+}
+
+/** Returns the rows of a save, which fail it if its schema changes a value that has passed the same transform in their reader. */
+export function withTransformCheck(rows: RDD<unknown>, schema: ZodSchema | undefined, method: string): RDD<unknown> {
+  if (schema === undefined) return rows;
+  const ofReaders = sourcesOf(nodeOf(rows)).flatMap((source) => sourceToSchema.get(source) ?? []);
+  const applied = new Set(ofReaders.flatMap((each) => transformsIn(each)));
+  const repeated = partsOf(schema).filter(([, part]) => transformsIn(part).some((transform) => applied.has(transform)));
+  return repeated.length === 0 ? rows : rows.filter(checkTransforms.bind(undefined, method, repeated));
+}
+
+function checkTransforms(method: string, parts: readonly Part[], row: unknown): true {
+  for (const [name, schema] of parts) {
+    const value = name !== undefined && isRecord(row) ? fieldOf(row, name) : row;
+    const once = schema.safeParse(value);
+    if (!once.success || isDeepStrictEqual(once.data, value)) continue;
+    // A transform that leaves its own results as they are, like `trim`, does no harm when it runs twice.
+    const twice = schema.safeParse(once.data);
+    if (!twice.success || isDeepStrictEqual(twice.data, once.data)) continue;
+    warnOnce(
+      "TRANSFORM_REPEATED",
+      `${method}: the reader has already run the transform of ${describePart(name)}, and the writer would change its values ` +
+        "again. Describe the stored rows with a schema that has no transform, or change the values in map",
+    );
+  }
+  return true;
+}
+
+/** Only a `transform` gets advice, because most of the others are like `trim`. */
+function isTransformSchema(transform: Transform): boolean {
+  return (transform as ZodSchema)._zod.def.type === "transform";
+}
+
+function describePart(name: string | undefined): string {
+  return name === undefined ? "the row" : `field ${JSON.stringify(name)}`;
+}
+
+function partsOf(schema: ZodSchema): Part[] {
+  const { def } = schema._zod;
+  return def.type === "object" && overwritesOf(schema).length === 0 ? Object.entries(def.shape) : [[undefined, schema]];
+}
+
+function overwritesOf(schema: ZodSchema): Transform[] {
+  const { checks = [] } = schema._zod.def as { checks?: { _zod: { def: { check: string } } }[] };
+  return checks.filter((check) => check._zod.def.check === "overwrite");
+}
+
+function transformsIn(schema: ZodSchema, visited = new Set<ZodSchema>()): Transform[] {
+  if (visited.has(schema)) return [];
   visited.add(schema);
   const { def } = schema._zod;
-  if (def.type === "transform") yield [schema, field];
-  if (def.type === "object") {
-    for (const [name, child] of Object.entries(def.shape)) yield* transformsIn(child, field ?? name, visited);
-  }
   const { innerType, out, element, keyType, valueType, left, right, items, options } = def;
-  for (const child of [innerType, def.in, out, element, keyType, valueType, left, right, items, options].flat()) {
-    if (isZodSchema(child)) yield* transformsIn(child, field, visited);
-  }
+  const fields = def.type === "object" ? Object.values(def.shape) : [];
+  const children = [fields, innerType, def.in, out, element, keyType, valueType, left, right, items, options].flat();
+  const own = def.type === "transform" ? [schema] : overwritesOf(schema);
+  return [...own, ...children.filter(isZodSchema).flatMap((child) => transformsIn(child, visited))];
 }

@@ -5,6 +5,7 @@ import { type Batch, type Planner, postEvent, saveFiles, type TaskOutput } from 
 import { type InputListing, listingsOfRdd } from "volley/internal";
 import type { DataFile, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
+import { refuseRoundedDeltaRows } from "../save/rounded-rows.js";
 import {
   addActions,
   hasOtherMetadata,
@@ -65,6 +66,8 @@ export async function openAndWriteDelta<T, P>(
   const commit = async (files: readonly { name: string; bytes: number }[], results: unknown[]) => {
     const nameToFile = new Map((results as WrittenDeltaFile[][]).flat().map((file) => [file.name, file]));
     const added = files.map(({ name, bytes }) => ({ ...nameToFile.get(name)!, name, bytes }));
+    const { mode } = plan.target.options;
+    if (job.replaced === undefined && mode?.startsWith("overwrite")) await refuseRoundedDeltaRows(rdd, plan);
     version = await commitFiles(plan, added, job.replaced ?? { files: [], listings: listingsOfRdd(rdd) });
   };
   try {

@@ -3,13 +3,15 @@
  *
  * 1. A last commit removes all rows, and requires a writer feature that no engine has, so that no commit can follow it.
  * 2. The data files are deleted, by the rules of vacuum.ts.
- * 3. The log is deleted, and that commit last. While it exists, another drop can continue the work.
+ * 3. The log is deleted, and that commit last. While it exists, another drop can continue the work. On a disk, one rename
+ *    takes the whole log away instead.
  */
 
+import { createHash, randomUUID } from "node:crypto";
 import { lstatSync } from "node:fs";
-import { readdir, rmdir } from "node:fs/promises";
+import { mkdir, readdir, rename, rm, rmdir } from "node:fs/promises";
 import { VolleyError } from "volley";
-import { fileSystem } from "volley/extend";
+import { fileSystem, type InputFile } from "volley/extend";
 import { isRemote, type TableFile } from "volley/internal";
 import { redefineDelta } from "./commit.js";
 import { COMMIT } from "./log-segment.js";
@@ -37,7 +39,8 @@ export async function dropDelta(call: DeltaCall): Promise<void> {
   const directory = files.directory(table.path);
   const listed = (await files.listTableFiles(directory)).filter(isRemovable);
   const log = listed.map(({ name }) => name).filter((name) => name.startsWith(`${LOG_DIRECTORY}/`) && name !== last);
-  for (const names of [await dataFiles(table, listed), log, [last]]) {
+  const data = await dataFiles(table, listed);
+  for (const names of isRemote(table.path) ? [data, log, [last]] : [data]) {
     for (let start = 0; start < names.length; start += FILES_PER_STEP) {
       if (call.signal?.aborted)
         throw new VolleyError("CANCELLED", "DROP TABLE was cancelled. Run it again", { cause: call.signal.reason });
@@ -45,8 +48,33 @@ export async function dropDelta(call: DeltaCall): Promise<void> {
       if (!(await isUnchanged(table, marker))) return;
       await files.removeTableFiles(directory, names.slice(start, start + FILES_PER_STEP));
     }
-    if (!isRemote(table.path)) await removeEmptyDirectories(table.path);
   }
+  if (isRemote(table.path)) return;
+  await removeEmptyDirectories(table.path);
+  await removeLocalLog(table, marker);
+  await removeEmptyDirectories(table.path);
+}
+
+/**
+ * A new table's log has the same names, so a drop that stalls after its last check must not be able to delete by name. The log
+ * moves into a directory that exists only while this table is being dropped. Once another drop has moved it there, or has
+ * taken that directory away, a late rename fails.
+ */
+async function removeLocalLog(table: TableAccess, marker: InputFile): Promise<void> {
+  const trash = `${table.path}/.dropped-${createHash("sha256").update(String(marker.version)).digest("hex").slice(0, 16)}`;
+  const own = `${trash}-${randomUUID()}`;
+  const unlessDone = (cause: NodeJS.ErrnoException) => {
+    if (["ENOENT", "ENOTEMPTY", "EEXIST"].includes(cause.code ?? "")) return;
+    const details = { path: table.path };
+    throw new VolleyError("OUTPUT_FAILED", `cannot remove ${table.path}: ${cause.message}`, { cause, details });
+  };
+  await mkdir(trash).catch(unlessDone);
+  if (await isUnchanged(table, marker))
+    await rename(`${table.path}/${LOG_DIRECTORY}`, `${trash}/${LOG_DIRECTORY}`).catch(unlessDone);
+  await rename(trash, own).catch(unlessDone);
+  await rm(own, { recursive: true, force: true }).catch(unlessDone);
+  // Another drop may have removed the directory while it was empty.
+  if (await isUnchanged(table, marker)) await removeLocalLog(table, marker);
 }
 
 async function isDrop(table: TableAccess, version: number): Promise<boolean> {

@@ -78,7 +78,8 @@ function warnOfMissingFiles({ name }: OpenTable, kind: "data" | "delete", found:
   if (found < expected)
     warnInProcess(
       "TABLE_METADATA_DAMAGED",
-      `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged`,
+      `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged, so rows may be wrong or missing. ` +
+        'Read an earlier snapshot with the option snapshotId. If only the summary is wrong, give the context the option warnings: { TABLE_METADATA_DAMAGED: "warn" }',
     );
 }
 

@@ -6,7 +6,7 @@
 import type { InputFile } from "volley/extend";
 import { nearestName, showValue, warnIfTasksAgree } from "volley/internal";
 import { childPath, isRecord } from "volley/schema";
-import { warnOfReplacedColumns } from "../read/directory-columns.js";
+import { checkReplacedValue, warnOfReplacedColumns } from "../read/directory-columns.js";
 
 /** @internal */
 export interface DeclaredField {
@@ -107,6 +107,9 @@ export class FieldSearch {
     if (!isRecord(record)) return;
     this.#numLines++;
     warnOfReplacedColumns(this.#file, Object.keys(record), this.#ignoresCase);
+    if (this.#file.partitionValues?.length) {
+      for (const [name, value] of Object.entries(record)) checkReplacedValue(this.#file, name, value, this.#ignoresCase);
+    }
     addValue(this.#root, record);
   }
 }

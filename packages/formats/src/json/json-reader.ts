@@ -5,7 +5,7 @@ import { describeValueAt, showValue, warnOnce } from "volley/internal";
 import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
-import { isDirectoryColumn } from "../read/directory-columns.js";
+import { checkReplacedValue, isDirectoryColumn } from "../read/directory-columns.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
@@ -215,6 +215,7 @@ function valueBuilder(file: InputFile, context: ReadContext): RowBuilder<unknown
   return (value) => {
     for (const { key, text, convertText } of directoryFields) {
       if (!isRecord(value)) return notAnObject(value);
+      checkReplacedValue(file, key, Object.hasOwn(value, key) ? value[key] : undefined);
       value[key] = convertText(text);
     }
     return schema === undefined ? value : parseRow(schema, convert(value));

@@ -112,7 +112,7 @@ function columnsOf(
     const open = (type: ValueType) => {
       // A schema could reject any leaf.
       const used = rowType === undefined ? pruneSchema(node, partsOfField(usedParts, node.element.name)) : node;
-      const decode = valueConverter(decoderOf(used, file, type), input.path);
+      const decode = valueConverter(decoderOf(used, { ...file, column: node.element.name }, type), input.path);
       const convert = type.kind === "unknown" ? undefined : converterTo(type, "columnar");
       const cursor = decoding(input.path, () => new ColumnCursor(root, schemaForDecoding(used), isInlined));
       cursors.push(cursor);

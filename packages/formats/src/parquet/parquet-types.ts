@@ -44,6 +44,8 @@ export interface TableElement extends SchemaElement {
 
 /** What decoders need to know about their file. */
 export interface DecodedFile {
+  /** The name of the column that is being decoded, for warnings. */
+  readonly column?: string;
   readonly path: string;
   readonly checkCalendar: CalendarCheck;
   /** Whether the file belongs to a Delta or Iceberg table. */
@@ -213,7 +215,7 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   if (stored.kind === "date" && isTemporal(stored.stored)) {
     const tick = element.type === "INT96" ? 1n : tickOf(stored.stored);
     const exact = (ticks: number | bigint) => BigInt(ticks) * tick;
-    const read = file.checkCalendar(node, tick, requested === EXACT_TIME ? exact : timeReader(tick, requested));
+    const read = file.checkCalendar(node, tick, requested === EXACT_TIME ? exact : timeReader(tick, requested, file.column));
     return { type, stored, convert: element.type === "INT96" ? (bits: bigint) => read(nanosecondsOf(bits)) : read };
   }
   // The copy does not retain the page.

@@ -8,7 +8,7 @@
 
 import type { InputFile } from "volley/extend";
 import { describeValueAt } from "volley/internal";
-import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema } from "volley/schema";
+import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema , UNKNOWN_TYPE } from "volley/schema";
 import { compileCached, keyCode } from "../base/generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";
@@ -64,8 +64,8 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
   const { schema } = context;
   const fields = selected.map(({ column, type }): BuiltField<R> => {
     const isUsed = !context.isInlined || isNeeded(column.name, context);
-    if (context.readsTimesAsText && context.type === undefined && hasTimestamps(column))
-      return { name: column.name, type, isUsed, reader: column.reader({ kind: "string", isNullable: true }) };
+    const asText = context.readsTimesAsText && context.type === undefined ? timesAsText(storedTypeOf(column)) : undefined;
+    if (asText !== undefined) return { name: column.name, type, isUsed, reader: column.reader(asText) };
     const inline = context.isInlined && canInline(type) ? column.inline?.(type, isUsed) : undefined;
     return { name: column.name, type, isUsed, reader: inline ?? column.reader(type) };
   });
@@ -93,8 +93,24 @@ interface BuiltField<R> {
 }
 
 /** A partition column has no stored type. */
-function hasTimestamps<R>({ type, stored }: Column<R>): boolean {
-  return type === "Date" && !(stored?.kind === "date" && stored.stored === "date");
+function storedTypeOf<R>({ type, stored }: Column<R>): ValueType {
+  return stored ?? (type === "Date" ? { kind: "date" } : UNKNOWN_TYPE);
+}
+
+/** Returns the type that reads the timestamps of a column as text, at any depth, or undefined if it has none. */
+function timesAsText(stored: ValueType): ValueType | undefined {
+  if (stored.kind === "date") return stored.stored === "date" ? undefined : { kind: "string", isNullable: true };
+  if (stored.kind === "list") {
+    const item = timesAsText(stored.item);
+    return item && { kind: "list", item, isNullable: true };
+  }
+  if (stored.kind === "map") {
+    const [key, value] = [timesAsText(stored.key), timesAsText(stored.value)];
+    return (key ?? value) && { kind: "map", key: key ?? UNKNOWN_TYPE, value: value ?? UNKNOWN_TYPE, isNullable: true };
+  }
+  if (stored.kind !== "struct") return undefined;
+  const fields = stored.fields.map(({ name, type }) => ({ name, type: timesAsText(type) ?? UNKNOWN_TYPE }));
+  return fields.some(({ type }) => type !== UNKNOWN_TYPE) ? { kind: "struct", fields, isNullable: true } : undefined;
 }
 
 /** The null of a field that is optional but not nullable becomes undefined. */

@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
 import { nearestName, warnOnce } from "volley/internal";
 import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
-import { warnOfReplacedColumns } from "./directory-columns.js";
+import { checkReplacedValue, warnOfReplacedColumns } from "./directory-columns.js";
 import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
 
 const LISTED_NAMES_MAX = 20;
@@ -29,10 +29,11 @@ export function selectColumns<R>(
     stored.map(({ name }) => name),
   );
   const directories = partitionColumns(file);
-  const inFile = inOrderOf(reference, stored).map(
-    (column) => directories.find(({ name }) => name === column.name) ?? column,
-  );
-  let available = [...new Set<Column<R>>([...inFile, ...directories])];
+  const inFile = inOrderOf(reference, stored).map((column) => {
+    const directory = directories.find(({ name }) => name === column.name);
+    return directory === undefined ? column : replacing(file, column, directory);
+  });
+  let available = [...inFile, ...directories.filter(({ name }) => !stored.some((column) => column.name === name))];
   if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
   const fields = type?.kind === "struct" ? type.fields : [];
   warnOfOtherCase(fields, available);
@@ -54,6 +55,20 @@ function warnOfOtherCase(fields: StructType["fields"], columns: readonly ColumnI
       `The optional field "${name}" gets no values from a file whose column is named "${other.name}", because zod's names are case-sensitive. Declare both fields.`,
     );
   }
+}
+
+/** Returns the column of a directory, which compares its value with that of the file's own column in each record. */
+function replacing<R>(file: InputFile, own: Column<R>, directory: Column<unknown>): Column<R> {
+  return {
+    ...directory,
+    reader(type) {
+      const [read, readOwn] = [directory.reader(type), own.reader(UNKNOWN_TYPE)];
+      return (record) => {
+        checkReplacedValue(file, own.name, readOwn(record));
+        return read(record);
+      };
+    },
+  };
 }
 
 /** The `key=value` directories of a file. */

@@ -5,7 +5,7 @@ import { type Batch, CallSite, type Planner, type TaskOutput, withCallSite } fro
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import { plannerOfAction, requireStorable, typeOfSchema, type ZodSchema } from "volley/schema";
 import { checkFormatOptions } from "../base/options.js";
-import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";
+import { warnOfRepeatedTransforms, withTransformCheck } from "../base/repeated-transforms.js";
 import { openAndWriteDelta, writeDelta } from "../delta/commit.js";
 import { writeDataFiles } from "../delta/data-files.js";
 import { fieldsJson } from "../delta/new-columns.js";
@@ -42,7 +42,8 @@ export async function saveAsDeltaTable(
   const site = new CallSite(method);
   const call = { context: rdd.context, path, site, signal: options.signal };
   const schema = options.schema as ZodSchema | undefined;
-  const { rdd: rows, keep, release } = site.attribute(() => keepableRows(mergeSmallPartitions(rdd, method), method));
+  const { rdd: rows, keep, release } = site.attribute(() =>
+ keepableRows(mergeSmallPartitions(withTransformCheck(rdd, schema, method), method), method));
   const planRows = deltaPlanner(rows, { schema, examine: "first" }, method, keep);
   const prepare = async (target: DeltaTarget, planner: Planner) => {
     const planned = await planRows(target, planner);

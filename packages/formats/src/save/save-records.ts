@@ -1,6 +1,7 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
+import { refuseRoundedRows, roundableColumns, type WrittenColumn } from "./rounded-rows.js";
 import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
@@ -14,7 +15,7 @@ import {
 } from "volley/schema";
 import { ARROW } from "../arrow/arrow-types.js";
 import { checkFormatOptions, invalidOptions } from "../base/options.js";
-import { warnOfRepeatedTransforms } from "../base/repeated-transforms.js";
+import { warnOfRepeatedTransforms, withTransformCheck } from "../base/repeated-transforms.js";
 import { csvCharacters, isTabSeparated } from "../csv/csv-characters.js";
 import { showsDateStyle } from "../write/column-text.js";
 import { HeldBatches } from "../write/held-batches.js";
@@ -51,7 +52,7 @@ interface PendingLayout {
 
 /** Implements `RDD.saveAsCsvFile` and its siblings. Call those methods instead. */
 export async function saveRecords(
-  rows: RDD<unknown>,
+  given: RDD<unknown>,
   format: FileFormat,
   path: string,
   options: SaveFileOptions,
@@ -60,6 +61,7 @@ export async function saveRecords(
   checkFormatOptions("save", format, options, method);
   const { singleFile = false } = options;
   const settings = saveSettings(format, method, options, path);
+  const rows = withTransformCheck(given, settings.schema, method);
   // Without the shuffle, the whole last stage would run in one task.
   const { rdd, keep, release } = keepableRows(
     singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, method),
@@ -71,6 +73,12 @@ export async function saveRecords(
     signal: options.signal,
     singleFile,
     prepare: layoutFinder(rdd, path, options.mode, settings, method, singleFile ? rows : rdd, keep),
+    check: (results, replaced) =>
+      refuseRoundedRows(rows, {
+        method,
+        columns: (results as WrittenColumn[][]).find((columns) => columns.length > 0) ?? [],
+        replaces: ({ listings }) => listings.some((listing) => replaced.includes(listing)),
+      }),
   }).finally(release);
 }
 
@@ -174,19 +182,27 @@ function requireStorableRows(type: ValueType, settings: SaveSettings, method: st
   if (type.kind === "struct" && type.otherFields !== "kept") storedColumns(type, settings, method);
 }
 
-/** With one partition and no complete type, the task examines the rows itself, so that they are computed once. */
+/**
+ * With one partition and no complete type, the task examines the rows itself, so that they are computed once. The driver
+ * therefore learns the columns from the result.
+ */
 async function writeRecords(
   settings: SaveSettings,
   batches: AsyncIterable<Batch<unknown>>,
   output: TaskOutput,
   layout: SaveLayout | PendingLayout,
-): Promise<void> {
-  if (!("known" in layout)) return writePartition(settings, batches, output, layout);
+): Promise<WrittenColumn[]> {
+  if (!("known" in layout)) {
+    await writePartition(settings, batches, output, layout);
+    return roundableColumns(layout.columns);
+  }
   const iterator = batches[Symbol.asyncIterator]();
   // Without `return`, leaving a loop does not close the input.
   const rest = { [Symbol.asyncIterator]: () => ({ next: () => iterator.next() }) };
   const held = new HeldBatches();
   const type = await examineRows({ ...settings, examine: "first" }, layout.known, rest, (rows) => held.add(rows));
   const plan = { type: type ?? layout.known.declared, isComplete: type !== undefined };
-  return writePartition(settings, rest, output, saveLayout(plan, layout.target, settings), held.take());
+  const found = saveLayout(plan, layout.target, settings);
+  await writePartition(settings, rest, output, found, held.take());
+  return roundableColumns(found.columns);
 }

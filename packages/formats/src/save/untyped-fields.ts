@@ -72,9 +72,9 @@ function unlessBlank(value: unknown, path: string): unknown {
   if (!isBlank(value)) return value;
   if (value !== null)
     warnOnce(
-      "VALUE_STORED_DIFFERENTLY",
+      kindOf(value) === "list" ? "VALUE_BECOMES_NULL" : "VALUE_STORED_DIFFERENTLY",
       `the field "${path}" has no column yet, because nothing in it tells its type, so its empty values are read as null. ` +
-        "To keep them, create the column first, with a save that has a schema",
+        "To keep them, create the column first, with a save that has a schema. If you mean null, write null",
     );
   return undefined;
 }

@@ -3,7 +3,7 @@
 import type { RDD } from "volley";
 import { type Batch, declareFacts, mapBatchesAsync } from "volley/extend";
 import { warnOnce } from "volley/internal";
-import { type Field, fieldOf, plannerOfAction, withJsonResults } from "volley/schema";
+import { type Field, fieldOf, isRecord, plannerOfAction, withJsonResults } from "volley/schema";
 import { explainingUnknownFields, rowField, withJsonColumns } from "../delta/data-files.js";
 import type { DeltaTarget } from "../delta/open-delta.js";
 import { type DeltaPlan, planTable } from "../delta/plan-table.js";
@@ -15,6 +15,7 @@ import { requireFields } from "../write/row-mismatch.js";
 import { CHANGE_FIELD } from "./change-rows.js";
 import { type DeltaColumns, deltaPlanner, type UpsertFields } from "./delta-columns.js";
 import { blankRemover } from "./untyped-fields.js";
+import { type UpsertPart, upsertParts } from "./upsert-parts.js";
 
 const FILE_BYTES = 4 << 20;
 /** No column can have these names. */
@@ -27,7 +28,7 @@ export interface EncodedUpsert {
   readonly plan: DeltaPlan;
   /**
    * Their columns are `c0`, `c1` and so on: those of the table, then `others`, then a string with one character for each
-   * column of the table, which is "1" if the row sets that column, and last a `long` that increases from row to row.
+   * of `upsertParts`, which is "1" if the row sets it, and last a `long` that increases from row to row.
    */
   readonly files: RDD<{ first: boolean; rows: number; bytes: Uint8Array }>;
   readonly others: readonly TableField[];
@@ -107,13 +108,14 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
   const format = await parquetWriter({ columns: fields, partitionBy: [], compression: undefined }, inFile);
   const names = new Set(all.map(({ name }) => name));
   const declared = new Set(declaredNames);
+  const parts = upsertParts(columns);
   const trim = blankRemover(deferred);
   let position = BigInt(partition) << INDEX_BITS;
   let file = encodeInMemory(format);
   const encode = (row: unknown) => {
     const record = requireFields(row, names, "");
     const isWhole = fieldOf(record, CHANGE_FIELD) === "replace";
-    const given = columns.map(({ name }) => (isWhole || setsColumn(record, name, declared) ? "1" : "0")).join("");
+    const given = isWhole ? "1".repeat(parts.length) : flagsOf(record, parts, declared);
     const values = Array.from(names, (name) => [name, fieldOf(record, name)]);
     file.add(Object.fromEntries([...values, [GIVEN, given], [POSITION, position]]));
   };
@@ -133,11 +135,23 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
   if (rows > 0) yield { first: true, rows, bytes: file.finish() };
 }
 
+/** A value that is not an object, such as null, sets all fields of its struct. */
+function flagsOf(row: Record<string, unknown>, parts: readonly UpsertPart[], declared: ReadonlySet<string>): string {
+  const found: { value: unknown; isSet: boolean; isDeclared: boolean }[] = [];
+  for (const { field, parent } of parts) {
+    const owner = parent === undefined ? { value: row, isSet: true, isDeclared: declared.has(field.name) } : found[parent]!;
+    const { value, isDeclared } = owner;
+    if (!isRecord(value)) found.push(owner);
+    else found.push({ value: fieldOf(value, field.name), isSet: setsField(value, field.name, isDeclared), isDeclared });
+  }
+  return found.map(({ isSet }) => (isSet ? "1" : "0")).join("");
+}
+
 /** Readers return an empty value as undefined if its field is optional. Without a declared type, undefined may mean "no change". */
-function setsColumn(row: Record<string, unknown>, name: string, declared: ReadonlySet<string>): boolean {
+function setsField(row: Record<string, unknown>, name: string, isDeclared: boolean): boolean {
   if (fieldOf(row, name) !== undefined) return true;
   if (!Object.hasOwn(row, name)) return false;
-  if (declared.has(name)) return true;
+  if (isDeclared) return true;
   warnOnce(
     "UNDEFINED_IN_UPSERT",
     `the field "${name}" is undefined in a row of an upsert, so its column keeps its value. ` +

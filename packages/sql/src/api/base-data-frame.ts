@@ -125,7 +125,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       "select",
       async (input, builder) => {
         await check(input, builder);
-        return frames.narrow(input, frames.placed(await frames.bindItems(columns, input, builder)));
+        return frames.withBoundItems(columns, input, builder, (rows, items) => frames.narrow(rows, frames.placed(items)));
       },
       columns.map(([name]) => name),
     );
@@ -582,7 +582,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     const build: Build = async (input, builder) => {
       await check(input, builder);
       requireDistinct(added);
-      return frames.withItems(input, await frames.bindItems(columns, input, builder));
+      return frames.withBoundItems(columns, input, builder, frames.withItems);
     };
     const { names } = this.node;
     const byLowerCase = names && new Map([...names, ...added].map((name) => [name.toLowerCase(), name]));

@@ -422,6 +422,16 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     );
   }
 
+  /**
+   * Like `rdd`, for a writer that stores text exactly. A value that a number or a Date cannot hold is a bigint or text.
+   *
+   * @internal
+   */
+  exactRdd({ signal }: ActionOptions): Promise<RDD<unknown>> {
+    const form = { keepsRdd: true, keepsDigits: true };
+    return this.run("rdd", { signal }, (query) => query.rows(false, (rdd: RDD<unknown>) => rdd, form));
+  }
+
   /** Returns the number of rows. */
   async count(options: ActionOptions = {}): Promise<number> {
     checkOptions(options, "count", ["signal"]);

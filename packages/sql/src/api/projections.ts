@@ -1,11 +1,12 @@
 /** The frames of those DataFrame methods that keep, compute or rename columns. */
 
 import { VolleyError } from "volley";
-import { quoteString } from "../base/sql-text.js";
+import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { exactCast } from "../execution/saved-columns.js";
 import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
+import { repeatedListsIn, replaceNode } from "../expression/repeated-lists.js";
 import type { Scope } from "../frame/columns.js";
 import {
   columnNode,
@@ -28,6 +29,8 @@ import { type Field, isInteger } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
 
+const LIST_COLUMN = `${GENERATED_PREFIX}list`;
+
 /** The names of a DataFrame's columns, or undefined if only an action can find them. */
 export type Names = readonly string[] | undefined;
 
@@ -49,11 +52,32 @@ export function placed(items: readonly Item[]): Item[] {
   return items.map((item) => ({ ...item, isPlaced: true }));
 }
 
+/**
+ * Binds the result of a callback, and passes it to `use`. `posexplode` reads its list twice, so a list that could differ the
+ * second time first becomes a column of the input.
+ */
+export async function withBoundItems(
+  columns: readonly (readonly [string, Column])[],
+  input: Frame,
+  builder: QueryBuilder,
+  use: (input: Frame, items: Item[]) => Frame,
+): Promise<Frame> {
+  const [list] = columns.flatMap(([, { node }]) => repeatedListsIn(node));
+  const value = list && (await builder.bind(list, scopeOf(input)));
+  if (value === undefined || !hasTrait(factsOf(value), "udf", "random", "draw"))
+    return use(input, await bindItems(columns, input, builder));
+  const rows = project(input, [...itemsOf(input), { name: LIST_COLUMN, value }]);
+  const stored: Expression = { kind: "name", name: LIST_COLUMN };
+  const result = use(rows, await bindItems(columns, rows, builder, (node) => replaceNode(node, list, stored)));
+  return project(result, itemsOf(result).filter(({ name }) => name !== LIST_COLUMN));
+}
+
 /** Binds the result of a callback. A column that keeps its name also keeps its qualifier. */
 export async function bindItems(
   columns: readonly (readonly [string, Column])[],
   input: Frame,
   builder: QueryBuilder,
+  prepare = (node: Expression) => node,
 ): Promise<Item[]> {
   const items: Item[] = [];
   const own = scopeOf(input);
@@ -65,7 +89,7 @@ export async function bindItems(
   };
   const scope: Scope = { ...own, findEarlier, find: (name, side) => findEarlier(name) ?? own.find(name, side) };
   for (const [name, column] of columns) {
-    const value = await builder.bind(column.node, scope);
+    const value = await builder.bind(prepare(column.node), scope);
     const kept =
       value.kind === "column" && sameName(value.name, name)
         ? input.columns.find(({ id }) => id === value.id)

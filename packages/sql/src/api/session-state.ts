@@ -38,6 +38,8 @@ export class SessionState {
   readonly functions = new Map<string, FunctionDefinition>();
   /** Whether `partitionOverwriteMode` is "dynamic". A write reads it when it is called. */
   overwritesDynamically = false;
+  /** Whether the user has chosen that mode, and so needs no advice about it. */
+  isOverwriteModeStated = false;
 
   constructor(context: VolleyContext, settings: SessionSettings, tables: TableNames) {
     this.context = context;

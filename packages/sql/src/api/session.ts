@@ -137,6 +137,7 @@ export class SqlSession {
     }
     const state = new SessionState(context, settings, new TableNames(context, options));
     state.overwritesDynamically = options.partitionOverwriteMode === "dynamic";
+    state.isOverwriteModeStated = options.partitionOverwriteMode !== undefined;
     return new SqlSession(state);
   }
 

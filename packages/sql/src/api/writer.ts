@@ -121,7 +121,8 @@ export class DataFrameWriter<T> {
     const { overwrite = false, signal } = options;
     const { path } = this.#session.tableToChange(nameParts(name, method));
     const call = { context: this.#session.context, path, site: new CallSite(method), signal };
-    const insert = { rows: this.#node, overwrite, isDynamic: this.#session.overwritesDynamically };
+    const { overwritesDynamically: isDynamic, isOverwriteModeStated: isModeStated } = this.#session;
+    const insert = { rows: this.#node, overwrite, isDynamic, isModeStated };
     return this.#session.perform(`${method}(${JSON.stringify(name)})`, call, (action) =>
       insertRows(action, call, insert),
     );

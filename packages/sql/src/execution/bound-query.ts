@@ -137,8 +137,8 @@ export class BoundQuery {
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
-  rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false } = {}): Promise<R> {
-    const output = { kind: "rows", columns: this.columns, bigints } as const;
+  rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false, keepsDigits = false } = {}): Promise<R> {
+    const output = { kind: "rows", columns: this.columns, bigints, ...(keepsDigits && { keepsDigits }) } as const;
     const convert = (value: string, { type }: Field) => toTransfer(value, type);
     return this.run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
   }

@@ -38,7 +38,7 @@ export async function mixedColumnsIn(
       const side = (await describe(child, scopes)) ?? [];
       for (const { query, columns } of earlier) {
         for (const [index, { name, type }] of columns.entries()) {
-          const isByName = operation.setop_type === "UNION_BY_NAME";
+          const isByName: boolean = operation.setop_type === "UNION_BY_NAME";
           const at = isByName ? side.findIndex((field) => sameName(field.name, name)) : index;
           const other = side[at]?.type;
           const conflict = other && mixedColumn(builder.restoreNames(name), type, other);

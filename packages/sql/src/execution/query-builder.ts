@@ -37,6 +37,7 @@ import { containsType, type Field, isZoned, type SqlType, type TableColumn } fro
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
+import { type ResultColumn, withReturnedColumns } from "./returned-columns.js";
 import { type Reuse, reusedNodes } from "./reused-nodes.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition } from "./user-function.js";
@@ -106,6 +107,8 @@ export class QueryBuilder {
   /** The frames that are planned apart, and whose order a later step follows. */
   readonly #followed = new Set<Frame>();
   #printer: Printer;
+  /** The columns of the frame that is being compiled. The input of `repartition` is planned during that. */
+  #result: readonly ResultColumn[] = [];
   readonly #store: (frame: Frame) => Promise<Table>;
 
   /** `store` runs a frame of this builder, and returns a table of its result. */
@@ -384,7 +387,7 @@ export class QueryBuilder {
     const plan = await this.#optimize(frame, await this.#executable(frame));
     for (const [node, request] of scanRequests(plan)) {
       const table = this.#tables.get(node.table)!;
-      const { source, ...scan } = await table.scan(request, mayEnlargeSplits);
+      const { source, ...scan } = withReturnedColumns(await table.scan(request, mayEnlargeSplits), table, this.#result);
       const replaced = node.bindings.flatMap(({ name, index }) => {
         const { type } = table.columns[index]!;
         return containsVariant(type) ? `${encode(name, type)} AS ${name}` : [];
@@ -400,6 +403,7 @@ export class QueryBuilder {
   }
 
   async compile(frame: Frame, mayEnlargeSplits: boolean): Promise<CompiledQuery> {
+    this.#result = await this.#resultOf(frame);
     const plan = await this.logicalPlan(frame, mayEnlargeSplits);
     return { plan, scans: this.#scans, functions: await this.declareFunctions() };
   }
@@ -417,6 +421,7 @@ export class QueryBuilder {
 
   /** Returns the plan that runs a query unchanged in one task. There must be no `reasonToDistribute`. */
   async compileWhole(frame: Frame, slots: number): Promise<CompiledQuery> {
+    this.#result = await this.#resultOf(frame);
     const width = frame.columns.length;
     const read = new Set(framesIn(frame).flatMap((each) => (each.kind === "scan" ? each.table : [])));
     const tables = [...this.#tables].filter(([id]) => read.has(id));
@@ -431,7 +436,7 @@ export class QueryBuilder {
       const bindings = table.columns.map((_, index) => ({ name: this.#names.next(), index }));
       const node = { kind: "scan", id: this.#names.next("scan_"), table: id, bindings } as const;
       const own = requests?.filter(([scan]) => scan.table === id).map(([, request]) => request);
-      scans.set(node.id, await (table.whole as WholeTable).scan(bindings, own));
+      scans.set(node.id, withReturnedColumns(await (table.whole as WholeTable).scan(bindings, own), table, this.#result));
       const name = this.#names.next(`${GENERATED_PREFIX}input_`);
       inputs.push({ name, plan: { node, outputs: namesOf(bindings) } });
       tableNames.set(id, name);
@@ -480,6 +485,11 @@ export class QueryBuilder {
   /** Replaces the generated names of parameters and functions with the user's. */
   restoreNames(text: string): string {
     return text.replace(GENERATED_NAME, (name) => this.#labels.get(name.replace(/call$/, "")) ?? name);
+  }
+
+  async #resultOf(frame: Frame): Promise<ResultColumn[]> {
+    const fields = await this.#fields(frame);
+    return frame.columns.map((column, index) => ({ ...column, type: (fields[index] as Field).type }));
   }
 
   /** Returns the whole text of a frame as DuckDB runs it. In a task, the tables have `tableNames`, by their ids. */

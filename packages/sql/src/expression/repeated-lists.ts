@@ -5,6 +5,20 @@ import { findAll, isExpression } from "../logical/syntax-tree.js";
 import { operationIn } from "../spark/text/placeholders.js";
 import type { Binder } from "./binder.js";
 import { type Facts, factsOfText, hasTrait } from "./facts.js";
+import type { Expression } from "./node.js";
+
+/** Returns the lists of the calls of `posexplode` in an expression. */
+export function repeatedListsIn(node: Expression): readonly Expression[] {
+  if (!("operands" in node)) return [];
+  return node.kind === "call" && node.name === "repeated_list" ? node.operands : node.operands.flatMap(repeatedListsIn);
+}
+
+/** Returns an expression with `replacement` for each use of the node `old`. */
+export function replaceNode(node: Expression, old: Expression | undefined, replacement: Expression): Expression {
+  if (node === old) return replacement;
+  if (!("operands" in node)) return node;
+  return { ...node, operands: node.operands.map((operand) => replaceNode(operand, old, replacement)) };
+}
 
 /**
  * Checks a list by its facts. Only the user knows whether a JavaScript function is random.

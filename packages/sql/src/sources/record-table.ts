@@ -20,7 +20,6 @@ import type { ZodColumns } from "../types/zod-columns.js";
 import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitInput } from "./file-table.js";
-import { warnOfLocalTimes } from "./local-times.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
 import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
@@ -39,10 +38,7 @@ const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
   const { files, input } = await listFiles(format, paths, action, source.options.includeHidden);
-  if (files[0] !== undefined && !action.isDryRun) {
-    await format.warnOfSample?.(files[0], columns, action);
-    if (format.name !== "parquet") await warnOfLocalTimes(files[0], format.name, source, action);
-  }
+  if (files[0] !== undefined && !action.isDryRun) await format.warnOfSample?.(files[0], columns, action);
   return {
     columns,
     label: withoutSecrets(paths.join(", ")),
@@ -79,7 +75,7 @@ async function scanRecords(
   const name = `read.${format.name}`;
   const usedFields = selected.map(({ column }) => column.name);
   const records = site.attribute(() =>
-    readRecordFiles(context, format.name, files, name, { ...options, minPartitions }, usedFields),
+    readRecordFiles(context, format.name, files, name, { ...options, minPartitions, timeZone: settings.timeZone }, usedFields),
   );
   const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
   const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);
@@ -166,7 +162,9 @@ async function filesThatCanMatch(
   const literals = new Map<string, Map<InputFile, string>>();
   for (const { column } of filtered) {
     const field = column.type.id === "BLOB" ? undefined : fieldSchema(schema, column.name);
-    const byFile = field && directoryLiterals(files, column.name, field);
+    // In another zone, the reader gives the text of a time another meaning.
+    const isLocal = isTimestamp(column.type) && action.settings.timeZone !== "UTC";
+    const byFile = field === undefined || isLocal ? undefined : directoryLiterals(files, column.name, field);
     if (byFile !== undefined) literals.set(column.name, byFile);
   }
   if (literals.size === 0 || files.length === 0) return files;

@@ -16,12 +16,13 @@ import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates, type SparkMetadata } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
 import { readChunks } from "./pieces.js";
+import { checkReplacedColumns } from "./replaced-columns.js";
 import type { RowGroupRun } from "./row-groups.js";
 import { partitionLiteral, partitionValue, scanQuery } from "./scan-query.js";
 import { stageParquet } from "./stage-parquet.js";
 import { stageText } from "./stage-text.js";
 import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
-import { type Conversions, conversionsOf } from "./stored-types.js";
+import { type Conversions, conversionsOf, type Returned } from "./stored-types.js";
 import type { TextCheck } from "./text-conversions.js";
 import { startsWithByteOrderMark } from "./text-file.js";
 
@@ -85,6 +86,8 @@ export interface FileScanSpec {
   readonly rowLimit?: number | undefined;
   /** Whether the table has several files, whose types may differ from those of the first one. */
   readonly hasSeveralFiles?: boolean;
+  /** What the result of the query has of the table. */
+  readonly returned?: Returned | undefined;
 }
 
 export interface SplitPart extends FileRange {
@@ -231,6 +234,7 @@ export async function stageParts(
   };
   // The queries tell which file is damaged, if one of the steps below fails.
   setQueries();
+  await checkReplacedColumns(spec, scans, connection);
   if (layout.format === "parquet") {
     const mayHaveInt96 = spec.selected.some(({ column, isStored }) => isStored && containsInstant(column.type));
     if ((spec.hasSeveralFiles || mayHaveInt96) && layout.table === undefined) {
@@ -257,7 +261,7 @@ async function splitByTypes(
   if (columns.length === 0) return scans;
   const paths = new Set(scans.flatMap(({ files }) => files.map(({ localPath }) => localPath)));
   const table = structType([...stored, ...selected.map(({ column }) => column)]);
-  const pathToConversions = await conversionsOf([...paths], table, columns, connection, isMerged);
+  const pathToConversions = await conversionsOf([...paths], table, columns, connection, isMerged, spec.returned);
   return scans.flatMap(({ reader, files }) => {
     const parts: Scan[] = [];
     for (const file of files) {

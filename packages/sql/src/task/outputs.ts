@@ -228,7 +228,7 @@ async function* readResult(connection: KernelConnection, rowsOf: ChunkReader): A
 function objectReader({ columns, bigints, keepsDigits }: Output & { kind: "rows" }): ChunkReader {
   const fields = columns.map(({ name, type, declared }) => ({
     name,
-    convert: toJs(type, { bigints, keepsDigits, label: `column "${name}"` }, declared),
+    convert: toJs(type, { bigints, keepsDigits, label: `column "${name}"`, column: name }, declared),
   }));
   const template = Object.fromEntries(columns.map(({ name }) => [name, null]));
   return (chunk) => {

@@ -11,6 +11,14 @@ import type { KernelConnection } from "./kernel.js";
 /** SQL for the columns that a file does not store with the table's type, by name. */
 export type Conversions = ReadonlyMap<string, string>;
 
+/** What the result of a query has of a table. A column or a field that only later files have would belong there too. */
+export interface Returned {
+  /** Whether it has all columns without having listed them. */
+  readonly isWhole: boolean;
+  /** The columns that it has unchanged. */
+  readonly columns: readonly string[];
+}
+
 const MERGE_ADVICE = "Read the files with mergeSchema: true";
 const SEPARATE_ADVICE = "Read the files separately, and cast the column";
 
@@ -31,6 +39,7 @@ export async function conversionsOf(
   columns: readonly Field[],
   connection: KernelConnection,
   isMerged: boolean,
+  returned: Returned = { isWhole: false, columns: [] },
 ): Promise<Map<string, Conversions>> {
   const element =
     "[name, type, type_length, repetition_type, converted_type, logical_type], num_children, scale, precision";
@@ -45,7 +54,7 @@ export async function conversionsOf(
   for (const [alike] of (await result.getRowsJS()) as [string[]][]) {
     const file = fileList([alike[0]!]);
     const read = structType(await connection.columnsOf(`FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`));
-    warnOfIgnoredFields(read, table);
+    warnOfIgnoredFields(read, table, returned);
     const hasInstants = columns.some(({ type }) => containsInstant(type));
     const flags = hasInstants ? await (await connection.run(int96Query(file))).getRows() : [];
     const row = structType(withInt96Instants(read.children, flags));
@@ -77,13 +86,15 @@ function storedValue(name: string, read: SqlType, row: SqlType): StoredValue {
   return { sql: asRead && type ? int96AsInstants(quoteName(name), asRead, type) : quoteName(name), type };
 }
 
-function warnOfIgnoredFields(row: SqlType, table: SqlType): void {
+function warnOfIgnoredFields(row: SqlType, table: SqlType, { isWhole, columns }: Returned): void {
   const ignored = missingFields(row, table);
   if (ignored.length === 0) return;
+  const returned = row.children.filter(({ name }) => columns.some((each) => each.toLowerCase() === name.toLowerCase()));
+  const isLost = isWhole || missingFields(structType(returned), table).length > 0;
   const names = ignored.map((name) => `"${name}"`).join(", ");
   warnOnce(
-    "FIELD_NOT_READ",
-    `read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}`,
+    isLost ? "COLUMNS_LEFT_OUT" : "FIELD_NOT_READ",
+    `read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}, or pass a schema with the columns that you want`,
   );
 }
 

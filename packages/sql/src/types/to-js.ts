@@ -12,7 +12,7 @@ import type {
 import { VolleyError } from "volley";
 import { parseJsonColumn } from "volley/formats";
 import { warnOnce } from "volley/internal";
-import { tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
+import { roundingReporter, tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
 import { childType, decimalDigits, isZoned, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
@@ -20,8 +20,6 @@ export const MS_PER_DAY = 86_400_000;
 
 /** Every decimal with this many digits survives the conversion to a number and back. */
 const EXACT_DIGITS = 15;
-
-const dateOfMicroseconds = timeReader(tickOf("timestamp_us"), UNKNOWN_TYPE);
 
 /** Converts a value of the transfer type (see `transferType`). */
 export type ToJs = (value: DuckDBValue) => unknown;
@@ -33,6 +31,8 @@ export interface ToJsOptions {
   readonly keepsDigits?: boolean | undefined;
   /** Names the value in an error, such as `column "id"`. */
   readonly label: string;
+  /** The name of the column, if the value is in one. */
+  readonly column?: string;
 }
 
 /** A `declared` type selects other values than the default ones, as far as it agrees with the SQL type. */
@@ -48,7 +48,7 @@ function nonNullToJs(
   declared: ValueType | undefined,
 ): ((value: never) => unknown) | undefined {
   if (declared?.kind === "unknown" && declared.isJson === true) return parseJsonColumn;
-  if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options);
+  if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options, declared);
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
   if (type.id === "STRUCT" && type.children.length === 0) return () => ({});
   switch (transferType(type).id) {
@@ -61,7 +61,7 @@ function nonNullToJs(
       return (day: DuckDBDateValue) => toDate(day, options);
     case "TIMESTAMP":
     case "TIMESTAMP_TZ":
-      return timestampReader(type, options);
+      return timestampReader(type, options, declared);
     case "BLOB":
       return ({ bytes }: DuckDBBlobValue) => new Uint8Array(bytes);
     case "LIST": {
@@ -95,7 +95,8 @@ function nonNullToJs(
   }
 }
 
-function timestampReader(type: SqlType, { keepsDigits }: ToJsOptions): (value: DuckDBTimestampValue) => Date | string {
+function timestampReader(type: SqlType, { keepsDigits, column }: ToJsOptions, declared: ValueType | undefined): (value: DuckDBTimestampValue) => Date | string {
+  const dateOfMicroseconds = timeReader(tickOf("timestamp_us"), declared?.kind === "date" ? declared : UNKNOWN_TYPE, column);
   if (!keepsDigits) return ({ micros }) => dateOfMicroseconds(micros);
   const stored = isZoned(type) ? "timestamp_us" : "local_timestamp_us";
   const textOfMicroseconds = timeReader(tickOf(stored), { kind: "string", stored });
@@ -103,19 +104,25 @@ function timestampReader(type: SqlType, { keepsDigits }: ToJsOptions): (value: D
 }
 
 /** Converts the text of a decimal to the nearest number, and has the driver warn if that drops digits. */
-function decimalReader(type: SqlType, { label, keepsDigits }: ToJsOptions): (text: string) => number | string {
+function decimalReader(type: SqlType, { label, keepsDigits, column }: ToJsOptions, declared: ValueType | undefined): (text: string) => number | string {
   const { precision, scale } = decimalDigits(type);
-  const warning =
-    `${label} has decimals with more digits than a number holds, so they were rounded. ` +
-    "To keep all digits, cast the value to VARCHAR. To accept the rounding, cast it to DOUBLE";
+  const isDeclared = declared?.kind === "number";
+  const report = roundingReporter("decimals", column === undefined ? undefined : { name: column, isDeclared });
   let hasWarned = false;
   return (text) => {
     const number = Number(text);
-    if (hasWarned || text.length <= EXACT_DIGITS) return number;
+    const isUnsafe = Math.abs(number) > Number.MAX_SAFE_INTEGER;
+    if ((hasWarned && !isUnsafe) || text.length <= EXACT_DIGITS) return number;
     if (unscaledDecimal(number, precision, scale) === unscaledDecimal(text, precision, scale)) return number;
     if (keepsDigits) return text;
+    if (isUnsafe && !isDeclared && /^-?\d+(\.0*)?$/.test(text))
+      warnOnce(
+        "VALUE_OUT_OF_RANGE",
+        `${label} has a whole decimal above 2^53, which a number cannot hold exactly. To keep all digits, cast the ` +
+          "value to VARCHAR. To accept the rounding, cast it to DOUBLE",
+      );
     hasWarned = true;
-    warnOnce("PRECISION_LOST", warning);
+    report();
     return number;
   };
 }
@@ -124,8 +131,8 @@ function toDate(day: DuckDBDateValue, { label }: ToJsOptions): Date {
   const date = new Date(day.days * MS_PER_DAY);
   if (Number.isNaN(date.getTime()) && day.isFinite)
     warnOnce(
-      "PRECISION_LOST",
-      `${label} has a day outside the range of a Date, so it became an invalid Date. Cast the value to VARCHAR`,
+      "VALUE_OUT_OF_RANGE",
+      `${label} has a day outside the range of a Date. Cast the value to VARCHAR`,
     );
   return date;
 }

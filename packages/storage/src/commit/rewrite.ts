@@ -65,6 +65,11 @@ export class Rewrite {
     }
   }
 
+  /** Returns the listings in which `check` has found files to replace. */
+  replacedListings(): InputListing[] {
+    return [...this.#listingToReplaced].flatMap(([listing, replaced]) => (replaced.length > 0 ? listing : []));
+  }
+
   /** Records the commit of the files. */
   committed(files: readonly PartFile[]): void {
     for (const [listing, replaced] of this.#listingToReplaced) {

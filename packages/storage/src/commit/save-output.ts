@@ -30,7 +30,7 @@ interface SaveTools {
  * TABLE_CONFLICT or the job's error, and then leaves nothing behind.
  */
 export async function saveOutput(
-  { node, path, mode, sink, filesOf, site, options, action }: SaveRequest,
+  { node, path, mode, sink, filesOf, site, options, action, check: checkRows }: SaveRequest,
   runJob: RunJob,
   output: Output,
   { isOnCluster, listAgain, warn, runCommit = (_, commit) => commit() }: SaveTools,
@@ -56,6 +56,7 @@ export async function saveOutput(
     const rewrite = new Rewrite(path, removesFiles(mode) ? listingsOf(root) : [], listAgain);
     const check = async (isReplaced: (name: string) => boolean) => {
       await rewrite.check(isReplaced);
+      await checkRows?.(rewrite.replacedListings());
       const warning = mode === "overwritePartitions" ? rewrite.partitionsWarning(files) : undefined;
       if (warning !== undefined) warn("PARTITIONS_KEPT", warning);
     };

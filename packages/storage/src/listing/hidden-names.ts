@@ -42,5 +42,5 @@ export function skippedWarning(subject: string, paths: readonly string[]): strin
     paths.length === 1
       ? "1 file or directory whose name begins"
       : `${paths.length} files or directories whose names begin`;
-  return `${subject} skips ${what} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read them, pass { includeHidden: true }`;
+  return `${subject} skips ${what} with "_", such as ${paths[0]}. As in Hadoop, such names are taken for metadata. To read them, pass { includeHidden: true }, and to skip them, { includeHidden: false }`;
 }

@@ -11,6 +11,7 @@ import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { defaultSplitCount } from "@volley/engine/lib/files/default-splits.js";
 import { isCloudUrl, isHttpUrl, isRemote } from "@volley/engine/lib/files/locations.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
@@ -62,8 +63,10 @@ interface FindOptions {
   readonly includeHidden?: boolean | undefined;
   readonly isUnchecked?: boolean | undefined;
   readonly onSkipped?: ((path: string) => void) | undefined;
+  /** Whether a stream lists the files. They may yet arrive, so nothing that it skips is an error. */
+  readonly isStream?: boolean | undefined;
   /** Receives a warning about a pattern. */
-  readonly warn?: ((pattern: string, message: string) => void) | undefined;
+  readonly warn?: ((pattern: string, message: string, code: WarningCode) => void) | undefined;
 }
 
 /** Returns the files that the paths name. Rejects like `listFiles`. */
@@ -129,9 +132,15 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
     includeHidden: options.includeHidden,
     onSkipped: (path) => skipped.add(path),
   });
-  if (skipped.size > 0) options.warn?.(piece, skippedWarning(`the pattern ${piece}`, [...skipped].sort()));
+  reportHidden(piece, [...skipped].sort(), found, options);
   if (options.subdirectories !== "skip") await unreadable(piece, rejectPartsOfTables(piece, found, logs, store));
-  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, options, noting))).flat();
+  const directories: string[] = [];
+  // A pattern that matches a directory, as `**/*` does, has its own way to the files below.
+  const reports = options.subdirectories === "skip" && options.isStream !== true && !piece.includes("**");
+  const own = reports ? { ...options, onSkipped: (path: string) => directories.push(path) } : options;
+  const files = (await mapBounded(found, LOOKUPS_MAX, (each) => filesAt(each, own, noting))).flat();
+  for (const path of directories) options.onSkipped?.(path);
+  reportSubdirectories(piece, directories.sort(), files, options);
   if (isCloudUrl(piece) && options.isUnchecked !== true) {
     const start = await startOf(piece, found, store);
     const isPart = found.some(
@@ -144,6 +153,24 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
   if (!entersSubdirectories(options)) return distinct;
   const { directory } = await splitAtPattern(piece, store);
   return distinct.map((file) => ({ ...file, partitionValues: partitionValuesOf(file.path.slice(directory.length)) }));
+}
+
+/** Reports the names with an underscore that a pattern matches, unless the user has said what becomes of them. */
+function reportHidden(piece: string, skipped: readonly string[], found: readonly FoundPath[], options: FindOptions): void {
+  if (skipped.length === 0 || options.includeHidden !== undefined) return;
+  const names = found.map(({ path }) => basename(path));
+  const data = options.isStream === true ? [] : skipped.filter((path) => looksLikeData(basename(path), names));
+  const message = skippedWarning(`the pattern ${piece}`, data.length > 0 ? data : skipped);
+  options.warn?.(piece, message, data.length > 0 ? "FILES_LEFT_OUT" : "FILES_SKIPPED");
+}
+
+function reportSubdirectories(piece: string, skipped: readonly string[], files: readonly InputFile[], options: FindOptions): void {
+  const [first] = skipped;
+  if (first === undefined) return;
+  const message =
+    `reading ${piece} skips its subdirectories, such as ${first}${files.length === 0 ? ", and finds no file" : ""}. ` +
+    "To read them, end the path with /**/*";
+  options.warn?.(piece, message, files.length === 0 ? "FILES_LEFT_OUT" : "FILES_SKIPPED");
 }
 
 /** A partition directory or a pattern must not bypass the log of a table. A file that is named exactly may. */
@@ -249,7 +276,8 @@ async function filesAt({ path, stat }: FoundPath, options: FindOptions, store: L
   const files = (await mapBounded(entries, LOOKUPS_MAX, filesOfEntry)).flat();
   if (options.isUnchecked !== true) await checkComplete(path, names, files, store);
   const skipped = names.filter((name) => !isVisible(name) && looksLikeData(name, entries));
-  if (skipped.length > 0) options.warn?.(path, skippedWarning(`reading ${path}`, skipped));
+  if (skipped.length > 0 && options.includeHidden === undefined)
+    options.warn?.(path, skippedWarning(`reading ${path}`, skipped), "FILES_SKIPPED");
   return files;
 }
 

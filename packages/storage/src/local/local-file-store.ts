@@ -123,14 +123,15 @@ export const localFileStore: FileStore = {
     });
     const copy = await stat(to);
     const onlyOfGroup = (mode >> 3) & ~mode & 0o7;
-    if (copy.gid !== gid && onlyOfGroup !== 0) {
-      const problem = `this user is not in the group ${gid} of ${from}, so a save gives that group's permissions to the group ${copy.gid}. Join the group, or change it with chgrp`;
+    const kept = copy.gid === gid ? mode : withoutGroup(mode);
+    if (kept !== mode) {
+      const problem = `this user is not in the group ${gid} of ${from}, so a save cannot keep that group's permissions. Join the group, or change it with chgrp`;
       if ((onlyOfGroup & 0o4) !== 0)
         throw new VolleyError("OUTPUT_FAILED", `cannot keep the rows private: ${problem}`, { details: { path: from } });
       warn?.("PERMISSIONS_CHANGED", problem);
     }
     // File systems without permissions give all directories the same mode, and may reject the call.
-    if (copy.mode !== mode) await chmod(to, mode);
+    if (copy.mode !== kept) await chmod(to, kept);
   },
   copyAccessLists,
   removeFile: (path) =>
@@ -197,4 +198,10 @@ async function unlessMissing<T>(found: Promise<T>): Promise<T | undefined> {
     if (MISSING_CODES.includes(errorCode(error))) return undefined;
     throw error;
   }
+}
+
+/** Returns a mode that gives nobody more access after the group has changed: the group and the others get what both had. */
+export function withoutGroup(mode: number): number {
+  const common = (mode >> 3) & mode & 0o7;
+  return (mode & ~0o77) | (common << 3) | common;
 }

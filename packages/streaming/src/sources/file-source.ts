@@ -454,6 +454,7 @@ async function listDirectory(
     return await fileSystem(context).listFiles(path, {
       subdirectories: format === undefined ? "skip" : "onlyPartitions",
       includeHidden: readerOptions.includeHidden,
+      isStream: true,
       onSkipped,
     });
   } catch (error) {

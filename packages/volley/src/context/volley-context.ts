@@ -391,7 +391,8 @@ export class VolleyContext {
       includeHidden: [(value) => typeof value === "boolean", "true or false"],
     });
     const minPartitions = this.#minPartitions(given.minPartitions, method);
-    return { paths: pathList(paths, method), minPartitions, ...(given.includeHidden && { includeHidden: true }) };
+    const { includeHidden } = given;
+    return { paths: pathList(paths, method), minPartitions, ...(includeHidden !== undefined && { includeHidden }) };
   }
 
   #records<T>(format: FileFormat, paths: Paths, options: ReadRecordsOptions<T>): RDD<T> {

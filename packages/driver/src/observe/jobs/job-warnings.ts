@@ -2,6 +2,7 @@
 
 import { Findings } from "@volley/engine/lib/task-warnings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
+import { recordRounding } from "@volley/engine/lineage/rounding-reports.js";
 import type { Warnings } from "../warnings.js";
 import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
 
@@ -14,11 +15,14 @@ export class JobWarnings implements JobListener {
     this.#warnings = warnings;
   }
 
-  onJobStart({ action }: ObservedJob): JobHooks {
+  onJobStart({ action, request }: ObservedJob): JobHooks {
     const findings = this.#actionToFindings.get(action) ?? new Findings();
     this.#actionToFindings.set(action, findings);
     return {
-      onWarning: (code, message) => this.#warnings.once(code, message),
+      onWarning: (code, message) => {
+        if (code === "PRECISION_LOST") recordRounding(request.node, message);
+        this.#warnings.once(code, message);
+      },
       onFinding: (finding) => findings.add(finding),
     };
   }

@@ -49,6 +49,7 @@ export async function runStatement(execution: Execution, statement: Statement): 
       return useCatalog(execution, statement);
     case "setOverwriteMode":
       session.overwritesDynamically = statement.mode === "dynamic";
+      session.isOverwriteModeStated = true;
       return undefined;
     case "createView":
       return createView(execution, statement);
@@ -61,7 +62,7 @@ export async function runStatement(execution: Execution, statement: Statement): 
         ([column, value]) => [column, optionalExpression(value, execution)] as const,
       );
       const rows = queryOf(execution, statement.query);
-      const insert = { ...statement, partition, rows, isDynamic: session.overwritesDynamically };
+      const insert = { ...statement, partition, rows, isDynamic: session.overwritesDynamically, isModeStated: session.isOverwriteModeStated };
       return perform(statement.name, (call, action) => insertRows(action, call, insert));
     }
     case "update":

@@ -19,6 +19,8 @@ interface Insert {
   readonly overwrite: boolean;
   /** Whether an overwrite keeps the partitions that get no rows. As in Delta for Spark, that includes those in `partition`. */
   readonly isDynamic: boolean;
+  /** Whether the user has set `partitionOverwriteMode`. */
+  readonly isModeStated: boolean;
   /** The columns that the query fills, in its order. By default they are all that `partition` gives no value. */
   readonly columns?: readonly string[] | "byName" | undefined;
   readonly partition?: readonly (readonly [column: string, value: RowExpression | undefined])[];
@@ -29,7 +31,7 @@ export async function insertRows(action: Action, call: DeltaCall, insert: Insert
   const target = await openDelta(call, {
     name: "WRITE",
     options: { mode: overwrite ? "overwrite" : "append" },
-    warnsOfEmptied: overwrite,
+    warnsOfEmptied: overwrite && !insert.isModeStated,
   });
   const state = existingState(target);
   const { columns } = targetSide(state.columns);

@@ -9,7 +9,9 @@ import {
   type EncodedUpsert,
   encodeUpsert,
   planTable,
+  refuseRoundedDeltaRows,
   type TableField,
+  upsertParts,
 } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
 import { literal } from "../../expression/node.js";
@@ -26,12 +28,13 @@ import type { QueryBuilder, QueryNode } from "../query-builder.js";
 import { isSameName } from "../saved-columns.js";
 import { type Change, collect, DELETES, queryNode, ROWS, type RowFilter, tableNode } from "./changes.js";
 import { summarizeKeys } from "./given-keys.js";
+import { assembled, flagsOfQuery, partValues } from "./given-parts.js";
 import { commitMerge, type MergeJoin } from "./merge.js";
 import { MATCHED } from "./merge-clauses.js";
 import { type Side, sideColumn, sideItems, targetSide } from "./row-expressions.js";
 import { convertedColumn } from "./save.js";
 import { nullOf } from "./values.js";
-import { GIVEN, hasColumn, mergeVersions, POSITION, since } from "./versions.js";
+import { GIVEN, hasPart, mergeVersions, POSITION, since } from "./versions.js";
 
 /** The planner only needs a rough size for rows that have not been computed. */
 const ASSUMED_ROWS_PER_PARTITION = 100_000;
@@ -89,7 +92,7 @@ export async function upsertRows(
 }
 
 export async function upsertEncoded(action: Action, upsert: Upsert, rows: EncodedUpsert): Promise<DeltaCommit> {
-  return upsertQuery(action, upsert, rows.plan, await bindRows(action, upsert, encodedRows(action, rows)));
+  return upsertQuery(action, upsert, rows.plan, await bindRows(action, upsert, encodedRows(action, rows)), rows.files);
 }
 
 function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Promise<BoundQuery> {
@@ -101,10 +104,12 @@ function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Pro
   return BoundQuery.of(marked, action);
 }
 
-async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery): Promise<DeltaCommit> {
+/** `rdd` is the RDD that the query reads, if it has one. */
+async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery, rdd?: RDD<unknown>): Promise<DeltaCommit> {
   const { columns } = first.definition;
   const source = await storeSource(action, query, columns, upsert);
   if (source === undefined) return commitDelta(first);
+  if (rdd !== undefined) await refuseRoundedDeltaRows(rdd, first, upsert.key);
   const shapeOf = (some: readonly TableField[]) =>
     JSON.stringify(some, ["name", "type", "kind", "fields", "element", "key", "value", "precision", "scale", "isJson"]);
   const replan = (target: DeltaTarget, conflict: VolleyError) => {
@@ -158,17 +163,18 @@ function upsertJoin({ action, snapshot }: Change, { node, keys, sequence, hasSin
   const existing = ({ name }: { name: string }) => sideColumn("target", name);
   const isCurrent = (value: string) => (sequence ? `coalesce(${value} >= ${existing(sequence)}, TRUE)` : "TRUE");
   const wins = sequence ? isCurrent(given(sequence)) : "TRUE";
-  const isGiven = (index: number) => `${hasColumn(index)} AND ${hasSince ? isCurrent(since(index)) : "TRUE"}`;
-  const differences = columns.map((column, index) => {
+  const isGiven = (index: number) => `${hasPart(index)} AND ${hasSince ? isCurrent(since(index)) : "TRUE"}`;
+  const parts = upsertParts(snapshot.columns);
+  const newParts = partValues(parts, (index) => given(columns[index]!));
+  const oldParts = partValues(parts, (index) => existing(columns[index]!));
+  const latest = (index: number) => `CASE WHEN ${isGiven(index)} THEN ${newParts[index]} ELSE ${oldParts[index]} END`;
+  const updates = columns.map((column, index) => [column, assembled(parts, index, latest)] as const);
+  const differences = updates.map(([column, value]) => {
     // Only their text tells -0 from 0.
     const cast = containsType(column.type, isFloat) ? "::VARCHAR" : "";
-    return `${isGiven(index)} AND ${given(column)}${cast} IS DISTINCT FROM ${existing(column)}${cast}`;
+    return `(${value})${cast} IS DISTINCT FROM ${existing(column)}${cast}`;
   });
-  const updates = columns.map(
-    (column, index) =>
-      [column, `CASE WHEN ${isGiven(index)} THEN ${given(column)} ELSE ${existing(column)} END`] as const,
-  );
-  const items = [sideItems(source), GIVEN, DELETES, ...(hasSince ? columns.map((_, index) => since(index)) : [])];
+  const items = [sideItems(source), GIVEN, DELETES, ...(hasSince ? parts.map((_, index) => since(index)) : [])];
   return {
     given: queryNode(action, { stored: node }, () => `SELECT ${items.join(", ")}, TRUE AS ${MATCHED} FROM stored`),
     target,
@@ -205,8 +211,9 @@ async function storeSource(
 
   const values = columns.map((column) => convertedColumn(query, column));
   const givenAt = query.columns.findIndex(({ name }) => name === GIVEN);
-  const given =
-    givenAt < 0 ? `'${values.map((value) => (value === undefined ? 0 : 1)).join("")}'` : `fragment.c${givenAt}`;
+  const parts = upsertParts(columns);
+  const converted = partValues(parts, (index) => values[index] ?? "NULL");
+  const given = givenAt < 0 ? flagsOfQuery(parts, query.columns, converted) : `fragment.c${givenAt}`;
   const stored = await query.store([
     ...columns.map(({ name, type }, index) => ({ name, type: tableSqlType(type), sql: values[index] ?? nullOf(type) })),
     { name: GIVEN, type: scalarType("VARCHAR"), sql: given },

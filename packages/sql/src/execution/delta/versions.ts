@@ -1,13 +1,14 @@
 /** Reduces the rows of an upsert to one for each key, which has the effect of applying them one by one. */
 
-import type { TableField } from "volley/formats";
+import { type TableField, upsertParts } from "volley/formats";
 import { quoteName } from "../../base/sql-text.js";
 import type { Action } from "../../sources/table.js";
 import { BoundQuery } from "../bound-query.js";
 import type { QueryNode } from "../query-builder.js";
 import { collect, DELETES, queryNode, tableNode } from "./changes.js";
+import { assembled, partValues } from "./given-parts.js";
 
-/** One character for each column of the table, which is "1" if a row of an upsert has that column. */
+/** One character for each of `upsertParts`, which is "1" if a row of an upsert sets it. */
 export const GIVEN = "_volley_given";
 /** Increases in the order in which the rows are given. */
 export const POSITION = "_volley_position";
@@ -20,11 +21,11 @@ interface Versions {
   readonly isOrdered: boolean;
 }
 
-export function hasColumn(index: number): string {
+export function hasPart(index: number): string {
   return `substring(${GIVEN}, ${index + 1}, 1) = '1'`;
 }
 
-/** Names the sequence value of the row that a merged column comes from. The stored row may be newer than that one alone. */
+/** Names the sequence value of the row that a merged part comes from. The stored row may be newer than that one alone. */
 export function since(index: number): string {
   return `_volley_since_${index}`;
 }
@@ -55,23 +56,27 @@ export async function mergeVersions(action: Action, given: QueryNode, versions: 
   return { node: tableNode(action, async () => merged), hasSince: isPartial && sequence !== undefined };
 }
 
-/** Takes each column from the last row that sets it. A deletion sets all columns, to null. */
+/** Takes each part from the last row that sets it. A deletion sets all parts, to null. */
 function mergedColumns({ columns, keys, sequence }: Versions, rows: string, ofKey: string, order: string): string {
-  const sets = (index: number) => `(${DELETES} OR ${hasColumn(index)})`;
-  const isLast = columns.map(
+  const parts = upsertParts(columns);
+  const sets = (index: number) => `(${DELETES} OR ${hasPart(index)})`;
+  const isLast = parts.map(
     (_, index) => `${sets(index)} AND ${order} = max(CASE WHEN ${sets(index)} THEN ${order} END) OVER (${ofKey})`,
   );
   const deciding = `SELECT DISTINCT * FROM ${rows} QUALIFY ${isLast.join(" OR ")}`;
-  const setters = columns.map((column, index) => {
+  const own = columns.map((column) => {
     const name = quoteName(column.name);
-    const value = keys.includes(column) || column === sequence ? name : `CASE WHEN NOT ${DELETES} THEN ${name} END`;
+    return keys.includes(column) || column === sequence ? name : `CASE WHEN NOT ${DELETES} THEN ${name} END`;
+  });
+  const setters = partValues(parts, (index) => own[index] as string).map((value, index) => {
     const setter = `struct_pack(v := ${value}, s := ${sequence === undefined ? POSITION : quoteName(sequence.name)})`;
     return `last_value(CASE WHEN ${sets(index)} THEN ${setter} END IGNORE NULLS) OVER (${ofKey} ORDER BY ${order}) AS _volley_${index}`;
   });
   const isKept = `${order} = max(${order}) OVER (${ofKey}) OR count(*) OVER (${ofKey}, ${order}) > 1`;
-  const values = columns.map(({ name }, index) => `struct_extract(_volley_${index}, 'v') AS ${quoteName(name)}`);
-  const sinces = columns.map((_, index) => `struct_extract(_volley_${index}, 's') AS ${since(index)}`);
-  const flags = columns.map((_, index) => `CASE WHEN _volley_${index} IS NULL THEN '0' ELSE '1' END`);
+  const lastValue = (index: number) => `struct_extract(_volley_${index}, 'v')`;
+  const values = columns.map(({ name }, index) => `${assembled(parts, index, lastValue)} AS ${quoteName(name)}`);
+  const sinces = parts.map((_, index) => `struct_extract(_volley_${index}, 's') AS ${since(index)}`);
+  const flags = parts.map((_, index) => `CASE WHEN _volley_${index} IS NULL THEN '0' ELSE '1' END`);
   return `SELECT ${[...values, ...sinces].join(", ")}, concat(${flags.join(", ")}) AS ${GIVEN}, ${DELETES}
     FROM (SELECT ${setters.join(", ")}, ${DELETES} FROM (${deciding}) QUALIFY ${isKept})`;
 }

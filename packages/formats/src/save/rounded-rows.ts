@@ -1,0 +1,36 @@
+/** Keeps a save from storing values that were rounded on their way into JavaScript. See rounded-columns.ts in `volley/schema`. */
+
+import type { RDD } from "volley";
+import { postEvent } from "volley/extend";
+import { nodeOf, roundingReportsOf } from "volley/internal";
+import { containsKind, type Field, type RoundedTarget, roundedColumnProblem } from "volley/schema";
+import { readsOfTable } from "../delta/conflicts.js";
+import type { DeltaPlan } from "../delta/plan-table.js";
+import { describeType } from "../table/table-types.js";
+
+export type WrittenColumn = RoundedTarget["columns"][number];
+
+/** Returns those columns of a file that can hold a rounded time or decimal. */
+export function roundableColumns(columns: readonly Field[]): WrittenColumn[] {
+  return columns.flatMap(({ name, type }) => [
+    ...(containsKind(type, "date") ? [{ name, type: "timestamp" }] : []),
+    ...(containsKind(type, "decimal") ? [{ name, type: "decimal" }] : []),
+  ]);
+}
+
+/** Call it after the rows have been computed, and before the commit. */
+export async function refuseRoundedRows(rows: RDD<unknown>, target: RoundedTarget): Promise<void> {
+  const message = await roundedColumnProblem(roundingReportsOf(nodeOf(rows)), target);
+  if (message !== undefined) postEvent(rows.context, { kind: "warning", code: "ROUNDED_COLUMN_SAVED", message });
+}
+
+/** Like `refuseRoundedRows`, for an overwrite of a Delta table or an upsert with a `key`. */
+export function refuseRoundedDeltaRows(rows: RDD<unknown>, plan: DeltaPlan, key?: readonly string[]): Promise<void> {
+  const { call, table } = plan.target;
+  return refuseRoundedRows(rows, {
+    method: call.site.operator,
+    columns: plan.definition.columns.map(({ name, type }) => ({ name, type: describeType(type) })),
+    key,
+    replaces: async ({ listings }) => (await readsOfTable(table.path, listings)).length > 0,
+  });
+}

@@ -1,0 +1,37 @@
+/** Reads times without a zone in the time zone of a SQL session. */
+
+import type { ValueType } from "./type.js";
+
+const MS_PER_DAY = 86_400_000;
+
+/** Returns a type whose Dates are parsed from text in `timeZone`, unless the text has its own. */
+export function withTimeZone(type: ValueType, timeZone: string): ValueType {
+  if (type.kind === "date") return { ...type, timeZone };
+  if (type.kind === "list") return { ...type, item: withTimeZone(type.item, timeZone) };
+  if (type.kind === "map") return { ...type, value: withTimeZone(type.value, timeZone) };
+  if (type.kind !== "struct") return type;
+  return { ...type, fields: type.fields.map((field) => ({ ...field, type: withTimeZone(field.type, timeZone) })) };
+}
+
+/**
+ * Returns a function that takes a Date whose fields in UTC are a local time, and returns its instant. As in Spark, a time
+ * that the clock shows twice is the first, and one that it skips has the offset from before.
+ */
+export function localTimeConverter(timeZone: string): (local: Date) => Date {
+  const format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
+  const offsetAt = (ms: number) => {
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(format.format(ms)) ?? [];
+    return (sign === "-" ? -1000 : 1000) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds));
+  };
+  // Formatting is slow, and nearly all days have one offset.
+  const dayToOffsets = new Map<number, [before: number, after: number]>();
+  return (local) => {
+    const ms = local.getTime();
+    const day = Math.floor(ms / MS_PER_DAY);
+    const offsets = dayToOffsets.get(day) ?? [offsetAt((day - 1) * MS_PER_DAY), offsetAt((day + 2) * MS_PER_DAY)];
+    dayToOffsets.set(day, offsets);
+    const [before, after] = offsets;
+    const isAfter = before !== after && offsetAt(ms - before) !== before && offsetAt(ms - after) === after;
+    return new Date(ms - (isAfter ? after : before));
+  };
+}
