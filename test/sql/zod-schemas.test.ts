@@ -345,7 +345,7 @@ it("warns once if a reader and a writer run the same transform", async () => {
   expect(warnings).toEqual([]);
   await rows.saveAsJsonFile(join(directory, "twice"), { schema: schema.extend({ note: z.string().optional() }) });
   vc.jsonFile(join(directory, "twice"), { schema });
-  expect(warnings).toEqual([warningWith("TRANSFORM_REPEATED", /field "cents".*runs twice/)]);
+  expect(warnings).toEqual([warningWith("TRANSFORM_SHARED", /field "cents".*runs twice/)]);
 });
 
 it("stores the unlisted fields of a nested loose object", async () => {

@@ -14,7 +14,7 @@ export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { isConditionError } from "@volley/engine/lib/warning-codes.js";
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
-export { type RoundingReport, roundingReportsOf, sourcesOf } from "@volley/engine/lineage/rounding-reports.js";
+export { lineageOf, type RoundingReport, roundingReportsOf } from "@volley/engine/lineage/rounding-reports.js";
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
@@ -44,7 +44,6 @@ export {
   canonicalEncoding,
   checkedPayload,
   compiledSchema,
-  conditionError,
   copyRow,
   currentScan,
   deferTermination,

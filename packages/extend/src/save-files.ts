@@ -2,6 +2,7 @@ import type { PartitionOperator } from "@volley/engine/compiler/operator.js";
 import { PARTITION_FUNCTION_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { defineOperator } from "@volley/engine/compiler/operator-registry.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
 import { requireAnyFunction, requireRdd, throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
@@ -9,7 +10,6 @@ import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 import type { SaveOptions, TableLog } from "@volley/engine/rdd/rdd-context.js";
 import type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 import { type Planner, plannerOf } from "./planner.js";
-import type { InputListing } from "@volley/engine/lineage/input-listings.js";
 import { type TaskOutput, type WrittenPartition, writePartition } from "./task/output.js";
 
 /** The options of `saveFiles`. */

@@ -106,6 +106,7 @@ export {
 export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
 /** @internal */
 export { planKeyedBatch } from "./save/keyed-batch.js";
+export { refuseRoundedDeltaRows } from "./save/rounded-rows.js";
 /** @internal */
 export { checkDeltaSave, planDeltaBatch, saveAsDeltaTable } from "./save/save-delta.js";
 /** @internal */
@@ -114,6 +115,7 @@ export { saveRecords, saveSettings, trialSave } from "./save/save-records.js";
 export type { SaveSettings } from "./save/save-task.js";
 /** @internal */
 export type { TrialWrite } from "./save/trial-write.js";
+export { type UpsertPart, upsertParts } from "./save/upsert-parts.js";
 /** @internal */
 export { type EncodedUpsert, encodeUpsert, upsertOperation } from "./save/upsert-rows.js";
 /** @internal */
@@ -132,5 +134,3 @@ export {
 } from "./table/table-snapshot.js";
 /** @internal */
 export { checkPartitionValue, type PartitionKey } from "./write/partition-keys.js";
-export { refuseRoundedDeltaRows } from "./save/rounded-rows.js";
-export { type UpsertPart, upsertParts } from "./save/upsert-parts.js";

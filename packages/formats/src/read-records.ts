@@ -35,6 +35,7 @@ import {
   withoutSecrets,
 } from "volley/internal";
 import {
+  containsKind,
   copyOfData,
   declareRowType,
   type Field,
@@ -42,8 +43,9 @@ import {
   reorderedKeys,
   typeOfSchema,
   type ValueType,
+  withTimeZone,
   type ZodSchema,
- containsKind, withTimeZone } from "volley/schema";
+} from "volley/schema";
 import { JSON_TYPE } from "./base/json-columns.js";
 import { checkFormatOptions, invalidOptions } from "./base/options.js";
 import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
@@ -71,10 +73,12 @@ import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
-type ReadOptions = ReadCsvOptions<unknown> & ReadColumnsOptions<unknown> & Pick<ReadSettings, "readsTimesAsText"> & {
-  /** The zone of text without one, if a SQL session reads the files. */
-  readonly timeZone?: string | undefined;
-};
+type ReadOptions = ReadCsvOptions<unknown> &
+  ReadColumnsOptions<unknown> &
+  Pick<ReadSettings, "readsTimesAsText"> & {
+    /** The zone of text without one, if a SQL session reads the files. */
+    readonly timeZone?: string | undefined;
+  };
 
 /** The largest range, as in `textFile`. */
 const PARTITION_BYTES_MAX = 32 << 20;
@@ -342,7 +346,8 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
   const schema = options.schema as ZodSchema | undefined;
   const { timeZone = "UTC" } = options;
   const declared = schema === undefined ? undefined : typeOfSchema(schema, "in");
-  const isZoned = declared !== undefined && timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
+  const isZoned =
+    declared !== undefined && timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
   const type = isZoned ? withTimeZone(declared, timeZone) : declared;
   if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
     throw invalidOptions(method, "schema must describe an object, such as z.object({ id: z.number() })");

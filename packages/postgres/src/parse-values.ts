@@ -25,7 +25,11 @@ export const ARRAY_TYPES_QUERY = `
  * they read dates in the local time zone and round arrays of decimals. `requested` decides whether timestamps are text.
  * A warning of rounded times names `column`.
  */
-export function createParsers(arrayTypes: readonly ArrayType[], requested = UNKNOWN_TYPE, column?: string): ReadonlyMap<number, Parser> {
+export function createParsers(
+  arrayTypes: readonly ArrayType[],
+  requested = UNKNOWN_TYPE,
+  column?: string,
+): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
     BOOL,

@@ -1,6 +1,5 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
-import { declareTable } from "./rounded-rows.js";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { createSourceAsync, declareFacts, type Planner, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
@@ -18,6 +17,7 @@ import {
 } from "./options.js";
 import { rangeConditions } from "./ranges.js";
 import { type ReadSource, type ReadSplit, readRows } from "./read-task.js";
+import { declareTable } from "./rounded-rows.js";
 import { beginInSnapshot } from "./snapshot.js";
 import { exportSnapshot, type HeldSnapshot, releaseWhenCollected } from "./snapshot-holders.js";
 

@@ -2,7 +2,7 @@
 
 import type { RDD } from "volley";
 import { postEvent } from "volley/extend";
-import { nodeOf, roundingReportsOf } from "volley/internal";
+import { lineageOf, nodeOf, roundingReportsOf } from "volley/internal";
 import { roundedColumnProblem } from "volley/schema";
 import type { SaveToPostgresOptions } from "./options.js";
 import type { SavePlan } from "./save-task.js";
@@ -11,7 +11,7 @@ const sourceToTable = new WeakMap<object, string>();
 
 /** `table` is the name that the catalog has for it. */
 export function declareTable(rows: RDD<unknown>, url: string, table: string): void {
-  sourceToTable.set(nodeOf(rows), `${url} ${table}`);
+  for (const node of lineageOf(nodeOf(rows))) sourceToTable.set(node, `${url} ${table}`);
 }
 
 /** Call it after the rows have been staged, and before the commit. */

@@ -13,7 +13,9 @@ export {
 export type { InferenceOptions } from "./infer.js";
 export { TypeInference } from "./infer.js";
 export { toJsonText } from "./json-values.js";
+export { withTimeZone } from "./local-times.js";
 export { parseJson } from "./parse-json.js";
+export { type RoundedTarget, roundedColumnProblem, roundingReporter } from "./rounded-columns.js";
 export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
 export type { FieldChecks } from "./simple-checks.js";
 export { simpleChecks } from "./simple-checks.js";
@@ -48,5 +50,3 @@ export {
   kindOf,
   reorderedKeys,
 } from "./values.js";
-export { withTimeZone } from "./local-times.js";
-export { type RoundedTarget, roundedColumnProblem, roundingReporter } from "./rounded-columns.js";

@@ -22,7 +22,11 @@ export function tickOf(stored: StoredType): bigint {
  *
  * @example timeReader(1000n, { kind: "string" })(1n) // "1970-01-01T00:00:00.000001Z"
  */
-export function timeReader(tick: bigint, requested: ValueType, column?: string): (ticks: number | bigint) => Date | string {
+export function timeReader(
+  tick: bigint,
+  requested: ValueType,
+  column?: string,
+): (ticks: number | bigint) => Date | string {
   if (requested.kind === "string") return textReader(tick, requested);
   if (tick >= MILLISECOND) {
     const milliseconds = Number(tick / MILLISECOND);

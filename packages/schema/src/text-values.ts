@@ -53,7 +53,8 @@ export function textParser(type: ValueType): ((text: string) => unknown) | undef
 
 function parseDate(text: string): Date | string {
   const date = parseIsoDate(text);
-  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text)) roundingReporter("timestamps")();
+  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text))
+    roundingReporter("timestamps")();
   return date ?? text;
 }
 

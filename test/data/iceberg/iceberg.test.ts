@@ -8,7 +8,6 @@ import type { IcebergOptions } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
 import { writeAirportsTable } from "../../../examples/data/iceberg.ts";
-import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { field, plainRows, TestTable } from "./kit.ts";
 
@@ -241,13 +240,12 @@ it("reports damaged metadata, manifests and delete files", async () => {
   await expectFailure(await table.metadata([N]), "FILE_DAMAGED", "lacks the column");
 });
 
-it.each(["data", "delete"])("warns if a snapshot has fewer %s files than its summary says", async (kind) => {
+it.each(["data", "delete"])("fails if a snapshot has fewer %s files than its summary says", async (kind) => {
   const { table, path } = await tableOfOneRow();
   const [snapshot] = JSON.parse(readFileSync(path, "utf8")).snapshots;
   const snapshots = [{ ...snapshot, summary: { [`total-${kind}-files`]: "2" } }];
-  const warnings = warningsOf(vc);
-  await vc.icebergTable(await table.metadata([N], { snapshots })).count();
-  expect(warnings).toEqual([warningWith("TABLE_METADATA_DAMAGED", `${kind} files, but its summary says 2`)]);
+  const damaged = await table.metadata([N], { snapshots });
+  await expectFailure(damaged, "TABLE_METADATA_DAMAGED", `${kind} files, but its summary says 2`);
 });
 
 it("rejects a rounded snapshot id, and does not show the options of a catalog", () => {

@@ -9,6 +9,7 @@ import { inspect } from "node:util";
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
 import { postgresQuery, postgresSink, postgresTable, saveToPostgres } from "volley/postgres";
+import { SqlSession } from "volley/sql";
 import { memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { exportNorthernAirports } from "../../../examples/airports-in-postgres.ts";
@@ -17,7 +18,7 @@ import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { appears, blockUntil, temporaryDirectory } from "../../kit/marker-files.ts";
 import { type Postgres, startPostgres } from "../../kit/postgres.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
-import { strictContext, warningsOf, warningWith } from "../../kit/warnings.ts";
+import { expectRefusal, strictContext, warningsOf, warningWith } from "../../kit/warnings.ts";
 import { backedUpQuery } from "../../streaming/backed-up-query.ts";
 
 const POLL = { timeout: 30_000 };
@@ -409,6 +410,34 @@ describe("writing", () => {
     await save("ids", [{ a: 50, b: 2n ** 53n + 1n, c: -2 }], "a");
     await save("ids", [{ a: 10, b: 6, c: 4 }]);
     expect(await next()).toBe("51|9007199254740994|-9");
+  });
+
+  it("warns if the role may not advance a sequence", async () => {
+    await sql(`CREATE TABLE foreign_ids (id serial PRIMARY KEY); CREATE ROLE clerk LOGIN PASSWORD 'clerk-password';
+      GRANT CREATE ON SCHEMA public TO clerk; GRANT ALL ON foreign_ids TO clerk`);
+    const warnings = warningsOf(vc);
+    const asClerk = Object.assign(new URL(url), { username: "clerk", password: "clerk-password" }).href;
+    await saveToPostgres(vc.parallelize([{ id: 7 }]), { url: asClerk, table: "foreign_ids" });
+    expect(warnings).toEqual([warningWith("SEQUENCE_NOT_ADVANCED", "SELECT and UPDATE")]);
+  });
+
+  it("stores all digits of a DataFrame, and refuses times that were rounded to Dates", async () => {
+    await sql("CREATE TABLE moments (at timestamptz PRIMARY KEY, id bigint, rate numeric)");
+    const session = await SqlSession.create(vc);
+    const rows = session.sql(`select timestamptz '2026-01-05 10:00:00.123456+00' as "at", 9007199254740993 as id,
+      0.12345678901234567891::decimal(38, 20) as rate`);
+    const target = { url, table: "moments" };
+    await saveToPostgres(rows, target);
+    const rounded = postgresTable(vc, target);
+    await expectRefusal("ROUNDED_COLUMN_SAVED", saveToPostgres(rounded, { ...target, mode: "overwrite" }), "z.date()");
+    await expectRefusal(
+      "ROUNDED_COLUMN_SAVED",
+      saveToPostgres(rounded, { ...target, mode: "upsert", key: "at" }),
+      "as a key",
+    );
+    expect(await sql("SELECT to_char(at, 'US'), id, rate FROM moments")).toBe(
+      "123456|9007199254740993|0.12345678901234567891",
+    );
   });
 
   it("gives rows without an id other ids than the explicit ones of the same save", async () => {

@@ -5,14 +5,16 @@ import { syncBuiltinESMExports } from "node:module";
 import { dirname, join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { VolleyContext } from "volley";
-import { DeltaTable, SqlSession } from "volley/sql";
+import { type RDD, VolleyContext } from "volley";
+import { type DataFrame, DeltaTable, SqlSession } from "volley/sql";
 import { fileSource, memorySink, readStream } from "volley/streaming";
 import { sharedContext } from "volley/testing";
 import { z } from "zod";
 import { field, TestTable } from "../../data/iceberg/kit.ts";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { expectRefusal, warningsOf, warningWith } from "../../kit/warnings.ts";
+
+type Order = { id: number; created: Date | string };
 
 const shared = sharedContext({ beforeAll, afterAll }, { master: "local[2]", warnings: {}, logLevel: "silent" });
 const newPath = () => join(temporaryDirectory(), "table");
@@ -42,7 +44,8 @@ async function parquetFiles(nameToQuery: Record<string, string>): Promise<string
 describe("a rounded column", () => {
   const EXACT = "2026-01-05T10:00:00.123456Z";
   const orders = () => session.sql(`select 1 as id, timestamptz '${EXACT}' as created`);
-  const [AsText, AsDate] = [z.iso.datetime(), z.date()].map((created) => z.object({ id: z.number(), created }));
+  const AsText = z.object({ id: z.number(), created: z.iso.datetime() });
+  const AsDate = z.object({ id: z.number(), created: z.date() });
 
   it.each([
     ["delta", "deltaTable", "saveAsDeltaTable"],
@@ -50,10 +53,16 @@ describe("a rounded column", () => {
   ] as const)("does not overwrite its source in %s, also from a cache", async (format, reader, writer) => {
     const path = newPath();
     await orders().write[format](path);
-    const read = (schema?: any) => shared.vc[reader]<any>(path, { schema });
+    const read = (schema?: z.ZodType<Order>) => shared.vc[reader]<Order>(path, { schema });
     const cached = read().cache();
     await cached.collect();
-    await expectRefusal("ROUNDED_COLUMN_SAVED", cached[writer](path, OVERWRITE), '"created"', "z.iso.datetime()", "z.date()");
+    await expectRefusal(
+      "ROUNDED_COLUMN_SAVED",
+      cached[writer](path, OVERWRITE),
+      '"created"',
+      "z.iso.datetime()",
+      "z.date()",
+    );
     const other = newPath();
     await orders().write[format](other);
     await cached[writer](other, OVERWRITE);
@@ -68,7 +77,7 @@ describe("a rounded column", () => {
   it("may overwrite its source under another name or type", async () => {
     const path = newPath();
     await orders().write.delta(path);
-    const days = shared.vc.deltaTable<any>(path).map(({ created }) => ({ day: created, created: created.toJSON() }));
+    const days = shared.vc.deltaTable<{ created: Date }>(path).map(({ created }) => ({ day: created, created: created.toJSON() }));
     await days.saveAsDeltaTable(path, { ...OVERWRITE, overwriteSchema: true });
     expect(await shared.vc.deltaTable(path).count()).toBe(1);
   });
@@ -76,8 +85,8 @@ describe("a rounded column", () => {
   it("is no key of an upsert, even with a schema", async () => {
     const [path, target] = [newPath(), newPath()];
     for (const each of [path, target]) await orders().write.delta(each);
-    const upsert = (schema: any, key: string) =>
-      DeltaTable.forPath(session, target).upsert(shared.vc.deltaTable<any>(path, { schema }), { key });
+    const upsert = (schema: z.ZodType<Order> | undefined, key: keyof Order) =>
+      DeltaTable.forPath(session, target).upsert(shared.vc.deltaTable<Order>(path, { schema }), { key });
     await expectRefusal("ROUNDED_COLUMN_SAVED", upsert(AsDate, "created"), "as a key", "z.iso.datetime()");
     await upsert(AsText, "created");
     await upsert(undefined, "id");
@@ -87,7 +96,7 @@ describe("a rounded column", () => {
   it("does not return to its table through the RDD of a DataFrame", async () => {
     const path = newPath();
     await session.sql("select 0.12345678901234567891::decimal(38, 20) as rate").write.delta(path);
-    const save = async (rows: { rdd(): Promise<any> }) => (await rows.rdd()).saveAsDeltaTable(path, OVERWRITE);
+    const save = async (rows: DataFrame) => (await rows.rdd()).saveAsDeltaTable(path, OVERWRITE);
     await expectRefusal("ROUNDED_COLUMN_SAVED", save(session.read.delta(path)), '"rate"', "VARCHAR");
     await save(session.read.delta(path).selectExpr("cast(rate as string) as rate"));
     expect(await shared.vc.deltaTable(path).collect()).toEqual([{ rate: "0.12345678901234567891" }]);
@@ -104,18 +113,26 @@ it.each([
 
 it("a writer that stores text gets all digits of a DataFrame", async () => {
   const rows = session.sql("select 9007199254740993 as id, [timestamptz '2026-01-05 10:00:00.123456+00'] as times");
-  const exact = await (rows as any).exactRdd({});
+  const exact = await (rows as unknown as { exactRdd(options: object): Promise<RDD<unknown>> }).exactRdd({});
   expect(await exact.collect()).toEqual([{ id: 9007199254740993n, times: ["2026-01-05T10:00:00.123456Z"] }]);
 });
 
 it("z.date() reads a time without a zone in that of the session", async () => {
   const local = await SqlSession.create(shared.vc, { timeZone: "Europe/Berlin" });
-  const times = ["2026-07-01 12:00:00", "2026-07-01T12:00:00Z", "2026-10-25T02:30:00", "2026-10-25T03:30:00", "2026-03-29T02:30:00"];
+  const times = [
+    "2026-07-01 12:00:00",
+    "2026-07-01T12:00:00Z",
+    "2026-10-25T02:30:00",
+    "2026-10-25T03:30:00",
+    "2026-03-29T02:30:00",
+  ];
   const lines = times.map((at) => JSON.stringify({ at }));
   const directory = directoryWith({ "a.csv": `at\n${times.join("\n")}`, "a.json": lines.join("\n") });
   const expected = ["07-01T10:00", "07-01T12:00", "10-25T00:30", "10-25T02:30", "03-29T01:30"];
   for (const format of ["csv", "json"] as const) {
-    const rows = await local.read[format](join(directory, `a.${format}`), { schema: z.object({ at: z.date() }) }).collect();
+    const rows = await local.read[format](join(directory, `a.${format}`), {
+      schema: z.object({ at: z.date() }),
+    }).collect();
     expect(rows).toEqual(expected.map((time) => ({ at: new Date(`2026-${time}Z`) })));
   }
 });
@@ -132,23 +149,29 @@ describe("later Parquet files", () => {
   });
 
   it("with more fields fail a query that returns that struct", async () => {
-    const path = await parquetFiles({ "a.parquet": "select 1 as id, {a: 1} as s", "b.parquet": "select 2 as id, {a: 2, b: 3} as s" });
+    const path = await parquetFiles({
+      "a.parquet": "select 1 as id, {a: 1} as s",
+      "b.parquet": "select 2 as id, {a: 2, b: 3} as s",
+    });
     await expectRefusal("COLUMNS_LEFT_OUT", session.read.parquet(path).select("s").collect(), '"s.b"');
     expect(await session.read.parquet(path).selectExpr("s.a as s").collect()).toEqual([{ s: 1 }, { s: 2 }]);
   });
 });
 
 describe("a transform of the reader's schema", () => {
-  it.each([z.number().overwrite((n) => n * 100), z.number().transform((n) => n * 100)])("does not run again in the writer", async (cents) => {
-    const schema = z.object({ cents });
-    const rows = shared.vc.jsonFile(directoryWith({ "a.json": '{"cents":2}' }), { schema });
-    const path = newPath();
-    await expectRefusal("TRANSFORM_REPEATED", rows.saveAsJsonFile(path, { schema }), '"cents"', "no transform");
-    await expectRefusal("TRANSFORM_REPEATED", rows.saveAsDeltaTable(newPath(), { schema }));
-    await rows.saveAsJsonFile(path, { schema: z.object({ cents: z.number() }) });
-    await shared.vc.parallelize([{ cents: 3 }]).saveAsJsonFile(path, { schema, mode: "append" });
-    expect((await shared.vc.jsonFile<any>(path).collect()).map((row) => row.cents).sort()).toEqual([200, 300]);
-  });
+  it.each([z.number().overwrite((n) => n * 100), z.number().transform((n) => n * 100)])(
+    "does not run again in the writer",
+    async (cents) => {
+      const schema = z.object({ cents });
+      const rows = shared.vc.jsonFile(directoryWith({ "a.json": '{"cents":2}' }), { schema });
+      const path = newPath();
+      await expectRefusal("TRANSFORM_REPEATED", rows.saveAsJsonFile(path, { schema }), '"cents"', "no transform");
+      await expectRefusal("TRANSFORM_REPEATED", rows.saveAsDeltaTable(newPath(), { schema }));
+      await rows.saveAsJsonFile(path, { schema: z.object({ cents: z.number() }) });
+      await shared.vc.parallelize([{ cents: 3 }]).saveAsJsonFile(path, { schema, mode: "append" });
+      expect((await shared.vc.jsonFile<{ cents: number }>(path).collect()).map((row) => row.cents).sort()).toEqual([200, 300]);
+    },
+  );
 
   it("may run again if it leaves its own results as they are", async () => {
     const schema = z.object({ name: z.string().trim() });
@@ -171,7 +194,7 @@ describe("a value that would become null", () => {
 
   it("is an empty list without a column", async () => {
     const [rows, path] = [shared.vc.parallelize([{ id: 1, tags: [] }]), newPath()];
-    const upsert = () => DeltaTable.forPath(session, path).upsert(rows, { key: "id" });
+    const upsert = () => DeltaTable.forPath(session, path).upsert(rows, { key: "id", mergeSchema: true });
     await expectRefusal("VALUE_BECOMES_NULL", upsert(), "a save that has a schema");
     await rows.saveAsDeltaTable(path, { schema: z.object({ id: z.number(), tags: z.array(z.string()) }) });
     await upsert();
@@ -181,7 +204,9 @@ describe("a value that would become null", () => {
 
 it("a long number stays a number in a JSON column, and keeps its digits beside it", async () => {
   const long = "0.12345678901234567891";
-  const path = directoryWith({ "a.json": `{"j":{"d":[${long}],"e":"]"},"s":{"j":${long},"d":[${long}]},"d":${long}}\n`.repeat(2) });
+  const path = directoryWith({
+    "a.json": `{"j":{"d":[${long}],"e":"]"},"s":{"j":${long},"d":[${long}]},"d":${long}}\n`.repeat(2),
+  });
   const schema = { j: "json", s: "struct(j json, d decimal(38, 20)[])", d: "decimal(38, 20)" };
   const rows = session.sql`select json_type(j.d[0]) as a, json_type(s.j) as b, s.d[1]::varchar as c, d::varchar as d
     from ${session.read.json(path, { schema })}`;
@@ -199,8 +224,10 @@ describe("skipped files", () => {
     expect(await shared.vc.textFile(directory).collect()).toEqual(["a"]);
     expect(await shared.vc.textFile(join(directoryWith({ "a.md": "a", _notes: "n" }), "*")).collect()).toEqual(["a"]);
     const sink = memorySink();
-    await (await readStream(shared.vc, fileSource(pattern)).writeStream({ sink, trigger: { availableNow: true } })).awaitTermination();
-    expect(sink.rows).toEqual(["a"]);
+    await (
+      await readStream(shared.vc, fileSource(pattern)).writeStream({ sink, trigger: { availableNow: true } })
+    ).awaitTermination();
+    expect(sink.batches.flatMap(({ rows }) => rows)).toEqual(["a"]);
   });
 
   it("fail wholeTextFiles if only subdirectories have files", async () => {
@@ -231,7 +258,10 @@ describe("key=value directories", () => {
 
   it("stay text only if two would become one number", async () => {
     const values = (...names: string[]) =>
-      session.read.csv(directoryWith(Object.fromEntries(names.map((name) => [`v=${name}/a.csv`, "n\nx"])))).orderBy("v").collect();
+      session.read
+        .csv(directoryWith(Object.fromEntries(names.map((name) => [`v=${name}/a.csv`, "n\nx"]))))
+        .orderBy("v")
+        .collect();
     expect(await values("1.1", "1.10")).toMatchObject([{ v: "1.1" }, { v: "1.10" }]);
     expect(await values("0.10", "0.2")).toMatchObject([{ v: 0.1 }, { v: 0.2 }]);
   });
@@ -246,7 +276,11 @@ it("a snapshot with fewer files than its summary says fails, unless the error is
   const [snapshot] = JSON.parse(fs.readFileSync(await table.metadata(schemas), "utf8")).snapshots;
   const path = await table.metadata(schemas, { snapshots: [{ ...snapshot, summary: { "total-data-files": "2" } }] });
   await expectRefusal("TABLE_METADATA_DAMAGED", shared.vc.icebergTable(path).count(), 'TABLE_METADATA_DAMAGED: "warn"');
-  const vc = await VolleyContext.create({ master: "local[1]", warnings: { TABLE_METADATA_DAMAGED: "warn" }, logLevel: "silent" });
+  const vc = await VolleyContext.create({
+    master: "local[1]",
+    warnings: { TABLE_METADATA_DAMAGED: "warn" },
+    logLevel: "silent",
+  });
   onTestFinished(() => vc.stop());
   expect(await vc.icebergTable(path).count()).toBe(1);
 });

@@ -28,10 +28,15 @@ export function roundingReportsOf(root: RddNode): RoundingReport[] {
 }
 
 /** Returns the nodes of a lineage that have no inputs, or that stand for a query of files. */
-export function sourcesOf(root: RddNode): RddNode[] {
+function sourcesOf(root: RddNode): RddNode[] {
+  return lineageOf(root).filter((node) => node.inputs.length === 0 || ownListingsOf(node).length > 0);
+}
+
+/** Returns a node and all its ancestors. */
+export function lineageOf(root: RddNode): RddNode[] {
   const nodes = new Set([root]);
   for (const node of nodes) {
     for (const input of node.inputs) nodes.add(input);
   }
-  return [...nodes].filter((node) => node.inputs.length === 0 || ownListingsOf(node).length > 0);
+  return [...nodes];
 }

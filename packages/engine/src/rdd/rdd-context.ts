@@ -1,12 +1,12 @@
 /** What RDDs need from their context. The driver implements these services, and so does the testkit. */
 
-import type { InputListing } from "../lineage/input-listings.js";
 import type { Table } from "apache-arrow";
 import type { Sink } from "../compiler/operator.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import type { Parallelism } from "../lib/files/default-splits.js";
 import type { Optimizations } from "../lib/optimizations.js";
 import type { WarningCode } from "../lib/warning-codes.js";
+import type { InputListing } from "../lineage/input-listings.js";
 import type { RowKeeping } from "../lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "../lineage/node.js";
 import type { Partitioner } from "../lineage/partitioner.js";

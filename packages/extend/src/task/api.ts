@@ -22,7 +22,7 @@ export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
-export { conditionError, type Warn, type WarningCode } from "@volley/engine/lib/warning-codes.js";
+export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
 export { requireText } from "@volley/engine/runtime/text/file-signatures.js";

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { RDD } from "volley";
-import { nodeOf, sourcesOf, warnInProcess, warnOnce } from "volley/internal";
+import { lineageOf, nodeOf, warnInProcess, warnOnce } from "volley/internal";
 import { fieldOf, isRecord, isZodSchema, type ZodSchema } from "volley/schema";
 
 type Role = "reader" | "writer";
@@ -40,7 +40,7 @@ export function declareReaderSchema(source: RDD<unknown>, schema: ZodSchema | un
 /** Returns the rows of a save, which fail it if its schema changes a value that has passed the same transform in their reader. */
 export function withTransformCheck(rows: RDD<unknown>, schema: ZodSchema | undefined, method: string): RDD<unknown> {
   if (schema === undefined) return rows;
-  const ofReaders = sourcesOf(nodeOf(rows)).flatMap((source) => sourceToSchema.get(source) ?? []);
+  const ofReaders = lineageOf(nodeOf(rows)).flatMap((source) => sourceToSchema.get(source) ?? []);
   const applied = new Set(ofReaders.flatMap((each) => transformsIn(each)));
   const repeated = partsOf(schema).filter(([, part]) => transformsIn(part).some((transform) => applied.has(transform)));
   return repeated.length === 0 ? rows : rows.filter(checkTransforms.bind(undefined, method, repeated));
@@ -78,8 +78,8 @@ function partsOf(schema: ZodSchema): Part[] {
 }
 
 function overwritesOf(schema: ZodSchema): Transform[] {
-  const { checks = [] } = schema._zod.def as { checks?: { _zod: { def: { check: string } } }[] };
-  return checks.filter((check) => check._zod.def.check === "overwrite");
+  const { checks = [] } = schema._zod.def;
+  return checks.filter(({ _zod: { def } }) => "check" in def && def.check === "overwrite");
 }
 
 function transformsIn(schema: ZodSchema, visited = new Set<ZodSchema>()): Transform[] {

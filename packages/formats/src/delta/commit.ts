@@ -3,9 +3,9 @@
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import { type Batch, type Planner, postEvent, saveFiles, type TaskOutput } from "volley/extend";
 import { type InputListing, listingsOfRdd } from "volley/internal";
+import { refuseRoundedDeltaRows } from "../save/rounded-rows.js";
 import type { DataFile, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
-import { refuseRoundedDeltaRows } from "../save/rounded-rows.js";
 import {
   addActions,
   hasOtherMetadata,

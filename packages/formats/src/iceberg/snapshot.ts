@@ -1,8 +1,7 @@
 /** Turns a snapshot of an Iceberg table into the files that a scan reads. Tasks decode the manifests. */
 
 import type { IcebergOptions, RDD, VolleyContext } from "volley";
-import { createSource, fileSystem, packRanges } from "volley/extend";
-import { warnInProcess } from "volley/internal";
+import { createSource, fileSystem, packRanges, postEvent } from "volley/extend";
 import { decoding } from "../read/random-access.js";
 import { deletedRows } from "../table/deleted-rows.js";
 import type { DataFile, TableField, TableSnapshot } from "../table/table-snapshot.js";
@@ -38,8 +37,8 @@ export async function readIcebergSnapshot(
   const described = await table.describe(entries);
   const entryToFile = new Map(entries.map((entry, index) => [entry, described[index]!]));
   const data = entries.filter(({ content }) => content === "data").sort((a, b) => (a.path < b.path ? -1 : 1));
-  warnOfMissingFiles(table, "data", data.length, metadata.dataFileCount);
-  warnOfMissingFiles(table, "delete", entries.length - data.length, metadata.deleteFileCount);
+  warnOfMissingFiles(context, table, "data", data.length, metadata.dataFileCount);
+  warnOfMissingFiles(context, table, "delete", entries.length - data.length, metadata.deleteFileCount);
 
   const identities = data.map((entry) => identityValues(entry, metadata));
   // The text of bytes has another form in `partitionValues`, and SQL has no literal with a NUL character.
@@ -74,13 +73,18 @@ export async function readIcebergSnapshot(
 }
 
 /** Nothing else tells that a manifest list is cut off after a block, but the summary is only informative. */
-function warnOfMissingFiles({ name }: OpenTable, kind: "data" | "delete", found: number, expected: number): void {
-  if (found < expected)
-    warnInProcess(
-      "TABLE_METADATA_DAMAGED",
-      `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged, so rows may be wrong or missing. ` +
-        'Read an earlier snapshot with the option snapshotId. If only the summary is wrong, give the context the option warnings: { TABLE_METADATA_DAMAGED: "warn" }',
-    );
+function warnOfMissingFiles(
+  context: VolleyContext,
+  { name }: OpenTable,
+  kind: "data" | "delete",
+  found: number,
+  expected: number,
+): void {
+  if (!(found < expected)) return;
+  const message =
+    `the snapshot of the Iceberg table ${name} has ${found} ${kind} files, but its summary says ${expected}. Its metadata may be damaged. ` +
+    'Read an earlier snapshot with the option snapshotId. If only the summary is wrong, give the context the option warnings: { TABLE_METADATA_DAMAGED: "warn" }';
+  postEvent(context, { kind: "warning", code: "TABLE_METADATA_DAMAGED", message });
 }
 
 async function readEntries(

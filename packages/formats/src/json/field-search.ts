@@ -108,7 +108,8 @@ export class FieldSearch {
     this.#numLines++;
     warnOfReplacedColumns(this.#file, Object.keys(record), this.#ignoresCase);
     if (this.#file.partitionValues?.length) {
-      for (const [name, value] of Object.entries(record)) checkReplacedValue(this.#file, name, value, this.#ignoresCase);
+      for (const [name, value] of Object.entries(record))
+        checkReplacedValue(this.#file, name, value, this.#ignoresCase);
     }
     addValue(this.#root, record);
   }

@@ -215,7 +215,11 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
   if (stored.kind === "date" && isTemporal(stored.stored)) {
     const tick = element.type === "INT96" ? 1n : tickOf(stored.stored);
     const exact = (ticks: number | bigint) => BigInt(ticks) * tick;
-    const read = file.checkCalendar(node, tick, requested === EXACT_TIME ? exact : timeReader(tick, requested, file.column));
+    const read = file.checkCalendar(
+      node,
+      tick,
+      requested === EXACT_TIME ? exact : timeReader(tick, requested, file.column),
+    );
     return { type, stored, convert: element.type === "INT96" ? (bits: bigint) => read(nanosecondsOf(bits)) : read };
   }
   // The copy does not retain the page.

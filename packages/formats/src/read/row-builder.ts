@@ -8,7 +8,7 @@
 
 import type { InputFile } from "volley/extend";
 import { describeValueAt } from "volley/internal";
-import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema , UNKNOWN_TYPE } from "volley/schema";
+import { describeIssue, describeKind, isValidDate, UNKNOWN_TYPE, type ValueType, type ZodSchema } from "volley/schema";
 import { compileCached, keyCode } from "../base/generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";
@@ -64,7 +64,8 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
   const { schema } = context;
   const fields = selected.map(({ column, type }): BuiltField<R> => {
     const isUsed = !context.isInlined || isNeeded(column.name, context);
-    const asText = context.readsTimesAsText && context.type === undefined ? timesAsText(storedTypeOf(column)) : undefined;
+    const asText =
+      context.readsTimesAsText && context.type === undefined ? timesAsText(storedTypeOf(column)) : undefined;
     if (asText !== undefined) return { name: column.name, type, isUsed, reader: column.reader(asText) };
     const inline = context.isInlined && canInline(type) ? column.inline?.(type, isUsed) : undefined;
     return { name: column.name, type, isUsed, reader: inline ?? column.reader(type) };

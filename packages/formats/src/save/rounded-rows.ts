@@ -6,7 +6,8 @@ import { nodeOf, roundingReportsOf } from "volley/internal";
 import { containsKind, type Field, type RoundedTarget, roundedColumnProblem } from "volley/schema";
 import { readsOfTable } from "../delta/conflicts.js";
 import type { DeltaPlan } from "../delta/plan-table.js";
-import { describeType } from "../table/table-types.js";
+import type { TableType } from "../table/table-snapshot.js";
+import { typeName } from "../table/table-types.js";
 
 export type WrittenColumn = RoundedTarget["columns"][number];
 
@@ -29,8 +30,14 @@ export function refuseRoundedDeltaRows(rows: RDD<unknown>, plan: DeltaPlan, key?
   const { call, table } = plan.target;
   return refuseRoundedRows(rows, {
     method: call.site.operator,
-    columns: plan.definition.columns.map(({ name, type }) => ({ name, type: describeType(type) })),
+    columns: plan.definition.columns.map(({ name, type }) => ({ name, type: scalarNames(type).join() })),
     key,
     replaces: async ({ listings }) => (await readsOfTable(table.path, listings)).length > 0,
   });
+}
+
+function scalarNames(type: TableType): string[] {
+  if (type.kind === "array") return scalarNames(type.element);
+  if (type.kind === "map") return [type.key, type.value].flatMap(scalarNames);
+  return type.kind === "struct" ? type.fields.flatMap((field) => scalarNames(field.type)) : [typeName(type)];
 }

@@ -42,8 +42,11 @@ export async function saveAsDeltaTable(
   const site = new CallSite(method);
   const call = { context: rdd.context, path, site, signal: options.signal };
   const schema = options.schema as ZodSchema | undefined;
-  const { rdd: rows, keep, release } = site.attribute(() =>
- keepableRows(mergeSmallPartitions(withTransformCheck(rdd, schema, method), method), method));
+  const {
+    rdd: rows,
+    keep,
+    release,
+  } = site.attribute(() => keepableRows(mergeSmallPartitions(withTransformCheck(rdd, schema, method), method), method));
   const planRows = deltaPlanner(rows, { schema, examine: "first" }, method, keep);
   const prepare = async (target: DeltaTarget, planner: Planner) => {
     const planned = await planRows(target, planner);

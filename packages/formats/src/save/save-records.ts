@@ -1,7 +1,6 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
 import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
-import { refuseRoundedRows, roundableColumns, type WrittenColumn } from "./rounded-rows.js";
 import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
@@ -21,6 +20,7 @@ import { showsDateStyle } from "../write/column-text.js";
 import { HeldBatches } from "../write/held-batches.js";
 import { findExistingTable } from "./existing-table.js";
 import { columnPlanner, examineRows, type Keep, type KnownColumns } from "./plan-columns.js";
+import { refuseRoundedRows, roundableColumns, type WrittenColumn } from "./rounded-rows.js";
 import { type SaveTarget, saveLayout, storedColumns } from "./save-layout.js";
 import { type SaveLayout, type SaveSettings, writePartition } from "./save-task.js";
 import { findTableColumns } from "./table-columns.js";

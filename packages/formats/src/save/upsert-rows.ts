@@ -139,7 +139,8 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
 function flagsOf(row: Record<string, unknown>, parts: readonly UpsertPart[], declared: ReadonlySet<string>): string {
   const found: { value: unknown; isSet: boolean; isDeclared: boolean }[] = [];
   for (const { field, parent } of parts) {
-    const owner = parent === undefined ? { value: row, isSet: true, isDeclared: declared.has(field.name) } : found[parent]!;
+    const owner =
+      parent === undefined ? { value: row, isSet: true, isDeclared: declared.has(field.name) } : found[parent]!;
     const { value, isDeclared } = owner;
     if (!isRecord(value)) found.push(owner);
     else found.push({ value: fieldOf(value, field.name), isSet: setsField(value, field.name, isDeclared), isDeclared });

@@ -146,7 +146,10 @@ function warnOfOtherType(excluded: Id | undefined, known: readonly Id[]): void {
     typeof excluded === "string"
       ? "strings, but those of the model are numbers"
       : "numbers, but those of the model are strings";
-  warnOnce("TYPES_DIFFER", `The ids in exclude are ${types}, so they exclude nothing. Convert one side, as in Number(id) or String(id).`);
+  warnOnce(
+    "TYPES_DIFFER",
+    `The ids in exclude are ${types}, so they exclude nothing. Convert one side, as in Number(id) or String(id).`,
+  );
 }
 
 function mergeBest(n: number, a: Recommendation[], b: Recommendation[]): Recommendation[] {

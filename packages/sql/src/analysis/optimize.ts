@@ -25,7 +25,6 @@ export interface QueryToOptimize {
   readonly callsFunctions?: boolean;
   /** Whether it calls `rand(seed)`. */
   readonly draws?: boolean;
-  readonly warn?: (message: string) => void;
 }
 
 export async function optimize(analyzer: Analyzer, query: QueryToOptimize): Promise<LogicalPlan> {
@@ -64,7 +63,7 @@ function isExportFailure(error: unknown): error is VolleyError {
   return VolleyError.is(error, "SQL_UNSUPPORTED") || VolleyError.is(error, "SQL_PARSE");
 }
 
-async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, callsFunctions, warn }: QueryToOptimize) {
+async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, callsFunctions }: QueryToOptimize) {
   if (!callsFunctions) return { sql, parameters };
   const tree = await analyzer.parse(sql);
   const filters = filtersWithFunctions(tree);
@@ -76,8 +75,9 @@ async function withPinnedFilters(analyzer: Analyzer, { sql, parameters, callsFun
       return { sql: await pinFunctionFilters(analyzer, bound, true), parameters: { values: {}, types: {} } };
     } catch (error) {
       if (!isExportFailure(error)) throw error;
-      warn?.(
-        "A JavaScript function in a filter of this query may get rows from before a join or a grouping. " +
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        "A JavaScript function in a filter of this query could get rows from before a join or a grouping. " +
           "To prevent that, call it in the WHERE of an outer query.",
       );
     }

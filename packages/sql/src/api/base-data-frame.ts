@@ -125,7 +125,9 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       "select",
       async (input, builder) => {
         await check(input, builder);
-        return frames.withBoundItems(columns, input, builder, (rows, items) => frames.narrow(rows, frames.placed(items)));
+        return frames.withBoundItems(columns, input, builder, (rows, items) =>
+          frames.narrow(rows, frames.placed(items)),
+        );
       },
       columns.map(([name]) => name),
     );
@@ -169,7 +171,12 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
         );
       return project(
         input,
-        items.map(({ name, value, declared }, index) => ({ name: names[index] ?? name, value, declared, isPlaced: true })),
+        items.map(({ name, value, declared }, index) => ({
+          name: names[index] ?? name,
+          value,
+          declared,
+          isPlaced: true,
+        })),
       );
     };
     return this.derive("toDF", build, names);

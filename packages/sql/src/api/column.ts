@@ -5,6 +5,7 @@ import { copyOfData, type ValueType } from "volley/schema";
 import { call, type Expression, type Interpolated, interpolate, stringLiteral, template } from "../expression/node.js";
 import { matchingColumns } from "../frame/columns.js";
 import type { Frame } from "../frame/node.js";
+import { connect } from "../spark/division.js";
 import { OPERATIONS, type OperationName, SPARK_FUNCTIONS, type SparkFunctionName } from "../spark/function-table.js";
 import { INPUT_ORDER } from "../spark/functions/aggregate.js";
 import type { SparkFunction } from "../spark/functions/entry.js";
@@ -14,7 +15,6 @@ import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
 import type { Simplify, ValueOf } from "./row-types.js";
-import { connect } from "../spark/division.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
 /** @internal Returns the type that a zod schema gave the values of an expression over `input`. */

@@ -83,7 +83,8 @@ function failingOnNull({ name, value }: Item, type: SqlType): Bound {
     `${DEFAULT_IGNORED_MARK}fillna meets a null in the ${type.sql} column "${name}", which cannot hold the value exactly. ` +
     'Cast that column to "double" first, fill it by its name, or pass a subset without it';
   // The failure is a cast, for the reason that `failure` gives.
-  const failure = (x: string) => `CAST(CASE WHEN ${x} IS NULL THEN ${quoteString(FAILURE_MARK + message)} END AS BOOLEAN)`;
+  const failure = (x: string) =>
+    `CAST(CASE WHEN ${x} IS NULL THEN ${quoteString(FAILURE_MARK + message)} END AS BOOLEAN)`;
   return template([value], (x) => `(CASE WHEN ${x} IS NOT NULL THEN ${x} WHEN ${failure(x)} THEN NULL END)`);
 }
 

@@ -69,7 +69,10 @@ export async function withBoundItems(
   const rows = project(input, [...itemsOf(input), { name: LIST_COLUMN, value }]);
   const stored: Expression = { kind: "name", name: LIST_COLUMN };
   const result = use(rows, await bindItems(columns, rows, builder, (node) => replaceNode(node, list, stored)));
-  return project(result, itemsOf(result).filter(({ name }) => name !== LIST_COLUMN));
+  return project(
+    result,
+    itemsOf(result).filter(({ name }) => name !== LIST_COLUMN),
+  );
 }
 
 /** Binds the result of a callback. A column that keeps its name also keeps its qualifier. */

@@ -67,10 +67,14 @@ function checkOrder(
   builder: QueryBuilder,
 ): void {
   if (left.columns.length !== right.columns.length) return;
-  const displaced = [...left.columns.keys()].filter((at) => !sameName(left.columns[at]?.name, right.columns[at]?.name ?? ""));
+  const displaced = [...left.columns.keys()].filter(
+    (at) => !sameName(left.columns[at]?.name, right.columns[at]?.name ?? ""),
+  );
   const isWritten = displaced.some((at) => left.columns[at]?.isPlaced || right.columns[at]?.isPlaced);
   if (!isWritten || displaced.some((at) => childType(leftRow, at).sql !== childType(rightRow, at).sql)) return;
-  const [names, others] = [left, right].map(({ columns }) => columns.map(({ name }) => JSON.stringify(name)).join(", "));
+  const [names, others] = [left, right].map(({ columns }) =>
+    columns.map(({ name }) => JSON.stringify(name)).join(", "),
+  );
   const byName = method === "union" ? "use unionByName" : `call select(${names}) on the other side`;
   builder.warn(
     "COLUMN_ORDER_DIFFERS",

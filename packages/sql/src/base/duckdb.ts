@@ -3,7 +3,7 @@
 import type * as DuckDB from "@duckdb/node-api";
 import { type ErrorCode, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
-import { conditionError, nullValueHint } from "volley/internal";
+import { nullValueHint } from "volley/internal";
 
 const PACKAGE = "@duckdb/node-api";
 
@@ -117,7 +117,7 @@ export function executionError(error: unknown): VolleyError {
   const { kind, text } = parseError(error);
   if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
   if (text.startsWith(DEFAULT_IGNORED_MARK))
-    return conditionError("DEFAULT_IGNORED", text.slice(DEFAULT_IGNORED_MARK.length));
+    return new VolleyError("DEFAULT_IGNORED", text.slice(DEFAULT_IGNORED_MARK.length));
   if (kind === "Out of Memory") {
     const advice = "Raise executorMemoryMiB or shufflePartitions, use fewer slots, or lower maxPartitionBytes";
     return new VolleyError("OUT_OF_MEMORY", `DuckDB ran out of memory: ${text.split("\n")[0]}. ${advice}`);

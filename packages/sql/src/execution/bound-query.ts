@@ -3,7 +3,7 @@
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import { declareFacts, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
 import { findExistingTable } from "volley/formats";
-import { declareListings, type InputListing } from "volley/internal";
+import { declareListings, type InputListing, isConditionError } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { hasTrait } from "../expression/facts.js";
@@ -137,7 +137,11 @@ export class BoundQuery {
   }
 
   /** Passes an RDD of the rows, as JavaScript objects, to `use`. Its partitions outlive the call if `keepsRdd` is set. */
-  rows<T, R>(bigints: boolean, use: (rdd: RDD<T>) => R | Promise<R>, { keepsRdd = false, keepsDigits = false } = {}): Promise<R> {
+  rows<T, R>(
+    bigints: boolean,
+    use: (rdd: RDD<T>) => R | Promise<R>,
+    { keepsRdd = false, keepsDigits = false } = {},
+  ): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints, ...(keepsDigits && { keepsDigits }) } as const;
     const convert = (value: string, { type }: Field) => toTransfer(value, type);
     return this.run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
@@ -305,6 +309,9 @@ export class BoundQuery {
     try {
       return await this.#runPlan(runner, distribution, { items, output, keepsRdd: reason === NEEDS_PARTITIONS }, use);
     } catch (error) {
+      // The error of a task cannot name its condition. If the condition is lowered, the query has failed all the same.
+      if (VolleyError.is(error, "DEFAULT_IGNORED") && !isConditionError(error as unknown))
+        this.#builder.warn("DEFAULT_IGNORED", error.message);
       // Partitions bound the memory of the operators that DuckDB cannot spill.
       if (VolleyError.is(error, MUST_DISTRIBUTE)) return this.run(output, select, OUT_OF_MEMORY, use);
       if (!VolleyError.is(error, "OUT_OF_MEMORY") || !runner.hasLargeTasks) throw error;

@@ -436,7 +436,10 @@ export class QueryBuilder {
       const bindings = table.columns.map((_, index) => ({ name: this.#names.next(), index }));
       const node = { kind: "scan", id: this.#names.next("scan_"), table: id, bindings } as const;
       const own = requests?.filter(([scan]) => scan.table === id).map(([, request]) => request);
-      scans.set(node.id, withReturnedColumns(await (table.whole as WholeTable).scan(bindings, own), table, this.#result));
+      scans.set(
+        node.id,
+        withReturnedColumns(await (table.whole as WholeTable).scan(bindings, own), table, this.#result),
+      );
       const name = this.#names.next(`${GENERATED_PREFIX}input_`);
       inputs.push({ name, plan: { node, outputs: namesOf(bindings) } });
       tableNames.set(id, name);
@@ -594,7 +597,6 @@ export class QueryBuilder {
       ...query,
       callsFunctions: hasTrait(facts, "udf", "draw"),
       draws: hasTrait(facts, "draw"),
-      warn: (message) => this.warn("FILTER_MAY_MOVE", message),
     });
   }
 

@@ -13,6 +13,8 @@ export function withReturnedColumns(scan: TableScan, table: Table, result: reado
   if (input?.reader.kind !== "files" || input.reader.layout.format !== "parquet") return scan;
   const found = table.columns.map(({ name }) => result.find((column) => sameName(column.name, name)));
   const isWhole = found.every((column) => column !== undefined && column.isPlaced !== true);
-  const columns = table.columns.filter(({ type }, index) => found[index]?.type.sql === type.sql).map(({ name }) => name);
+  const columns = table.columns
+    .filter(({ type }, index) => found[index]?.type.sql === type.sql)
+    .map(({ name }) => name);
   return { ...scan, input: { ...input, reader: { ...input.reader, returned: { isWhole, columns } } } };
 }

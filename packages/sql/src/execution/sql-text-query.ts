@@ -140,7 +140,11 @@ export async function resolveTree(
     if (builder.hasStoredMaps) await refuseMapKeys(bound, describePart);
   }
   const isPlaced = listsColumns(tree);
-  const columns = frame.columns.map((column) => ({ ...column, isPlaced, declared: declared.get(column.name.toLowerCase()) }));
+  const columns = frame.columns.map((column) => ({
+    ...column,
+    isPlaced,
+    declared: declared.get(column.name.toLowerCase()),
+  }));
   const items = itemsOf({ ...frame, columns }).map((item) => ({ ...item, name: builder.restoreNames(item.name) }));
   return items.every(({ name }, index) => name === columns[index]?.name)
     ? { ...frame, columns }

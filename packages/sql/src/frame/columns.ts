@@ -80,7 +80,14 @@ export function withIds(items: readonly Omit<FrameColumn, "id">[]): FrameColumn[
   }
   return items.map(({ name, qualifier, isHidden, isPlaced, declared }, index) => {
     const isUnique = !isHidden && nameToCount.get(name.toLowerCase()) === 1;
-    return { name, id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`, qualifier, isHidden, isPlaced, declared };
+    return {
+      name,
+      id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`,
+      qualifier,
+      isHidden,
+      isPlaced,
+      declared,
+    };
   });
 }
 

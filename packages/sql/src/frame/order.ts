@@ -40,7 +40,10 @@ const TEMPLATE = "FROM (SELECT 1) QUALIFY count(*) OVER () > 0 ORDER BY COLUMNS(
 /** With `isFollowed`, a later query follows the order of the result. */
 export async function withStableOrder(sql: string, context: OrderContext, isFollowed: boolean): Promise<string> {
   const { analyzer, tables } = context;
-  const sorted = await withSortedInputs(withoutNeedlessDistinct(await analyzer.parse(sql), analyzer.functions), context);
+  const sorted = await withSortedInputs(
+    withoutNeedlessDistinct(await analyzer.parse(sql), analyzer.functions),
+    context,
+  );
   const untied = await withoutTies(sorted, new RowOrder(sorted, tables, analyzer.functions), analyzer, isFollowed);
   return (await analyzer.print([withNumberedDraws(untied)])).join();
 }

@@ -243,7 +243,9 @@ class TiePlan {
       alias: nameOf(like),
       subquery: { ...template.from_table.subquery, node },
     });
-    const readers = new Set<object>(Array.from(this.#selectToTie.keys(), (select) => (select as SelectTree).from_table));
+    const readers = new Set<object>(
+      Array.from(this.#selectToTie.keys(), (select) => (select as SelectTree).from_table),
+    );
     const replace = (node: object): object | undefined => {
       const side = this.#sideToTie.get(node);
       if (side !== undefined) {
@@ -280,7 +282,9 @@ class TiePlan {
     const items = select.select_list.map((item) => {
       if (removesDuplicates(original) && item.function_name === "first") return firstBy(item, key, isInteger);
       const hasTie = (table: TableTree) => !item.relation_name || sameName(nameOf(table), item.relation_name);
-      return item.class === "STAR" && keyedTables.some(hasTie) ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] } : item;
+      return item.class === "STAR" && keyedTables.some(hasTie)
+        ? { ...item, exclude_list: [...(item.exclude_list ?? []), TIE] }
+        : item;
     });
     if (this.#carriers.has(original)) items.push({ ...key, alias: TIE });
     const modifiers = select.modifiers.map((modifier) =>

@@ -19,7 +19,8 @@ export function inferPartitionColumn(name: string, files: readonly InputFile[], 
   const values = [...new Set(files.flatMap((file) => partitionText(file, name) ?? []))];
   const { type } = inferText(values);
   // As numbers, the directories v=1.1 and v=1.10 would be one value.
-  if (type.id === "DOUBLE" && new Set(values.map(Number)).size < values.length) return { name, type: scalarType("VARCHAR") };
+  if (type.id === "DOUBLE" && new Set(values.map(Number)).size < values.length)
+    return { name, type: scalarType("VARCHAR") };
   // Programs make these names, and they do not write a double as 1.10 or 12E3. It was probably saved as a string.
   const unusual = type.id === "DOUBLE" ? values.find((value) => /\.\d+0$|^\d+e\d+$/i.test(value)) : undefined;
   if (unusual !== undefined)

@@ -75,7 +75,14 @@ async function scanRecords(
   const name = `read.${format.name}`;
   const usedFields = selected.map(({ column }) => column.name);
   const records = site.attribute(() =>
-    readRecordFiles(context, format.name, files, name, { ...options, minPartitions, timeZone: settings.timeZone }, usedFields),
+    readRecordFiles(
+      context,
+      format.name,
+      files,
+      name,
+      { ...options, minPartitions, timeZone: settings.timeZone },
+      usedFields,
+    ),
   );
   const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
   const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);

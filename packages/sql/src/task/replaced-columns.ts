@@ -22,7 +22,9 @@ export async function checkReplacedColumns(spec: FileScanSpec, scans: readonly S
                WHERE lower(path_in_schema) = lower(${quoteString(column.name)})
                  AND min_is_exact IS NOT FALSE AND max_is_exact IS NOT FALSE`
             : scanQuery(own, { reader, files: [file] });
-        const result = await connection.run(`SELECT DISTINCT own::VARCHAR FROM (${values}) WHERE own IS NOT NULL LIMIT 2`);
+        const result = await connection.run(
+          `SELECT DISTINCT own::VARCHAR FROM (${values}) WHERE own IS NOT NULL LIMIT 2`,
+        );
         for (const [value] of await result.getRows()) checkReplacedValue(file.part.file, column.name, value, true);
       }
     }

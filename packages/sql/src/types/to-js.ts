@@ -95,8 +95,16 @@ function nonNullToJs(
   }
 }
 
-function timestampReader(type: SqlType, { keepsDigits, column }: ToJsOptions, declared: ValueType | undefined): (value: DuckDBTimestampValue) => Date | string {
-  const dateOfMicroseconds = timeReader(tickOf("timestamp_us"), declared?.kind === "date" ? declared : UNKNOWN_TYPE, column);
+function timestampReader(
+  type: SqlType,
+  { keepsDigits, column }: ToJsOptions,
+  declared: ValueType | undefined,
+): (value: DuckDBTimestampValue) => Date | string {
+  const dateOfMicroseconds = timeReader(
+    tickOf("timestamp_us"),
+    declared?.kind === "date" ? declared : UNKNOWN_TYPE,
+    column,
+  );
   if (!keepsDigits) return ({ micros }) => dateOfMicroseconds(micros);
   const stored = isZoned(type) ? "timestamp_us" : "local_timestamp_us";
   const textOfMicroseconds = timeReader(tickOf(stored), { kind: "string", stored });
@@ -104,7 +112,11 @@ function timestampReader(type: SqlType, { keepsDigits, column }: ToJsOptions, de
 }
 
 /** Converts the text of a decimal to the nearest number, and has the driver warn if that drops digits. */
-function decimalReader(type: SqlType, { label, keepsDigits, column }: ToJsOptions, declared: ValueType | undefined): (text: string) => number | string {
+function decimalReader(
+  type: SqlType,
+  { label, keepsDigits, column }: ToJsOptions,
+  declared: ValueType | undefined,
+): (text: string) => number | string {
   const { precision, scale } = decimalDigits(type);
   const isDeclared = declared?.kind === "number";
   const report = roundingReporter("decimals", column === undefined ? undefined : { name: column, isDeclared });
@@ -130,10 +142,7 @@ function decimalReader(type: SqlType, { label, keepsDigits, column }: ToJsOption
 function toDate(day: DuckDBDateValue, { label }: ToJsOptions): Date {
   const date = new Date(day.days * MS_PER_DAY);
   if (Number.isNaN(date.getTime()) && day.isFinite)
-    warnOnce(
-      "VALUE_OUT_OF_RANGE",
-      `${label} has a day outside the range of a Date. Cast the value to VARCHAR`,
-    );
+    warnOnce("VALUE_OUT_OF_RANGE", `${label} has a day outside the range of a Date. Cast the value to VARCHAR`);
   return date;
 }
 

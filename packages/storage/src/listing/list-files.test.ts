@@ -381,7 +381,7 @@ it.each(["snappy", "lz4", "XZ", "zip", "lzo_deflate"])("a .%s file is listed onl
 
 it("a pattern warns of the directories that it skips, unless they are metadata or a segment names them", async () => {
   await put("sources/src/a.js", "sources/_lib/a.js", "sources/_temporary/a.js", "sources/.git/a.js");
-  const warningsOf = async (pattern: string, includeHidden = false) => {
+  const warningsOf = async (pattern: string, includeHidden?: boolean) => {
     const warnings: string[] = [];
     const warn = (_pattern: string, message: string) => void warnings.push(message);
     await listFiles([at(`sources/${pattern}`)], { minPartitions: 1, combineSmall: true, includeHidden, warn });
@@ -389,6 +389,6 @@ it("a pattern warns of the directories that it skips, unless they are metadata o
   };
   for (const pattern of ["**/*.js", "*/a.js", "**"])
     expect(await warningsOf(pattern)).toEqual([expect.stringMatching(/skips 1 .*_lib\. .*includeHidden/)]);
-  expect(await warningsOf("**/*.js", true)).toEqual([]);
+  for (const isStated of [true, false]) expect(await warningsOf("**/*.js", isStated)).toEqual([]);
   expect(await warningsOf("**/_lib/*.js")).toEqual([]);
 });

@@ -156,7 +156,12 @@ async function filesOf(piece: string, options: FindOptions, store: ListingStore)
 }
 
 /** Reports the names with an underscore that a pattern matches, unless the user has said what becomes of them. */
-function reportHidden(piece: string, skipped: readonly string[], found: readonly FoundPath[], options: FindOptions): void {
+function reportHidden(
+  piece: string,
+  skipped: readonly string[],
+  found: readonly FoundPath[],
+  options: FindOptions,
+): void {
   if (skipped.length === 0 || options.includeHidden !== undefined) return;
   const names = found.map(({ path }) => basename(path));
   const data = options.isStream === true ? [] : skipped.filter((path) => looksLikeData(basename(path), names));
@@ -164,7 +169,12 @@ function reportHidden(piece: string, skipped: readonly string[], found: readonly
   options.warn?.(piece, message, data.length > 0 ? "FILES_LEFT_OUT" : "FILES_SKIPPED");
 }
 
-function reportSubdirectories(piece: string, skipped: readonly string[], files: readonly InputFile[], options: FindOptions): void {
+function reportSubdirectories(
+  piece: string,
+  skipped: readonly string[],
+  files: readonly InputFile[],
+  options: FindOptions,
+): void {
   const [first] = skipped;
   if (first === undefined) return;
   const message =

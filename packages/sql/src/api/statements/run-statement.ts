@@ -62,7 +62,13 @@ export async function runStatement(execution: Execution, statement: Statement): 
         ([column, value]) => [column, optionalExpression(value, execution)] as const,
       );
       const rows = queryOf(execution, statement.query);
-      const insert = { ...statement, partition, rows, isDynamic: session.overwritesDynamically, isModeStated: session.isOverwriteModeStated };
+      const insert = {
+        ...statement,
+        partition,
+        rows,
+        isDynamic: session.overwritesDynamically,
+        isModeStated: session.isOverwriteModeStated,
+      };
       return perform(statement.name, (call, action) => insertRows(action, call, insert));
     }
     case "update":

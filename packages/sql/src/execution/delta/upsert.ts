@@ -105,7 +105,13 @@ function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Pro
 }
 
 /** `rdd` is the RDD that the query reads, if it has one. */
-async function upsertQuery(action: Action, upsert: Upsert, first: DeltaPlan, query: BoundQuery, rdd?: RDD<unknown>): Promise<DeltaCommit> {
+async function upsertQuery(
+  action: Action,
+  upsert: Upsert,
+  first: DeltaPlan,
+  query: BoundQuery,
+  rdd?: RDD<unknown>,
+): Promise<DeltaCommit> {
   const { columns } = first.definition;
   const source = await storeSource(action, query, columns, upsert);
   if (source === undefined) return commitDelta(first);
