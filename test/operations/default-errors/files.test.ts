@@ -77,7 +77,9 @@ describe("a rounded column", () => {
   it("may overwrite its source under another name or type", async () => {
     const path = newPath();
     await orders().write.delta(path);
-    const days = shared.vc.deltaTable<{ created: Date }>(path).map(({ created }) => ({ day: created, created: created.toJSON() }));
+    const days = shared.vc
+      .deltaTable<{ created: Date }>(path)
+      .map(({ created }) => ({ day: created, created: created.toJSON() }));
     await days.saveAsDeltaTable(path, { ...OVERWRITE, overwriteSchema: true });
     expect(await shared.vc.deltaTable(path).count()).toBe(1);
   });
@@ -169,7 +171,9 @@ describe("a transform of the reader's schema", () => {
       await expectRefusal("TRANSFORM_REPEATED", rows.saveAsDeltaTable(newPath(), { schema }));
       await rows.saveAsJsonFile(path, { schema: z.object({ cents: z.number() }) });
       await shared.vc.parallelize([{ cents: 3 }]).saveAsJsonFile(path, { schema, mode: "append" });
-      expect((await shared.vc.jsonFile<{ cents: number }>(path).collect()).map((row) => row.cents).sort()).toEqual([200, 300]);
+      expect((await shared.vc.jsonFile<{ cents: number }>(path).collect()).map((row) => row.cents).sort()).toEqual([
+        200, 300,
+      ]);
     },
   );
 

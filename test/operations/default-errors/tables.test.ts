@@ -28,8 +28,10 @@ beforeAll(async () => {
 describe.each(["auto", "always"] as const)("ties, with distribute: %s", (distribute) => {
   let own: F.SqlSession;
   const orders = () => own.sql<Order>("select i % 10 as customer, i as serial, 'x' || i as code from range(200) t(i)");
-  const customers = () => own.sql<{ customer: number; name: string }>("select i % 10 as customer, 'name ' || i as name from range(20) t(i)");
-  const newest = (rows: unknown) => column((rows as F.DataFrame<Order>).dropDuplicates("customer").orderBy("serial"), "serial");
+  const customers = () =>
+    own.sql<{ customer: number; name: string }>("select i % 10 as customer, 'name ' || i as name from range(20) t(i)");
+  const newest = (rows: unknown) =>
+    column((rows as F.DataFrame<Order>).dropDuplicates("customer").orderBy("serial"), "serial");
   const LAST_TEN = [190, 191, 192, 193, 194, 195, 196, 197, 198, 199];
 
   beforeAll(async () => {
@@ -46,7 +48,9 @@ describe.each(["auto", "always"] as const)("ties, with distribute: %s", (distrib
     const sorted = orders().orderBy((c) => c.serial.desc());
     expect(await newest(sorted.distinct().where((c) => c.serial.gt(5)))).toEqual(LAST_TEN);
     expect(await newest(sorted.join(customers(), "customer"))).toEqual(LAST_TEN);
-    const third = own.sql<{ customer: number; other: number }>("select i % 10 as customer, i as other from range(20) t(i)");
+    const third = own.sql<{ customer: number; other: number }>(
+      "select i % 10 as customer, i as other from range(20) t(i)",
+    );
     const joined = third.join(customers().join(sorted, "customer"), "customer");
     const [first] = await joined.dropDuplicates("customer").orderBy("serial").collect();
     expect(first).toEqual({ customer: 0, other: 0, name: "name 0", serial: 190, code: "x190" });
@@ -106,7 +110,8 @@ it.each([
 });
 
 describe("division by zero", () => {
-  const pages = () => session.createDataFrame<Page>(
+  const pages = () =>
+    session.createDataFrame<Page>(
       [
         [1, 0],
         [6, 10],
@@ -184,7 +189,11 @@ describe("set operations", () => {
   const edges = () => session.createDataFrame([{ src: "a", dst: "b" }]);
 
   it("refuse the same names in another written order", async () => {
-    const sides = [edges().select("dst", "src"), edges().toDF("dst", "src"), edges().selectExpr<{ dst: string; src: string }>("dst", "src")];
+    const sides = [
+      edges().select("dst", "src"),
+      edges().toDF("dst", "src"),
+      edges().selectExpr<{ dst: string; src: string }>("dst", "src"),
+    ];
     for (const side of [...sides, edges().select((c) => ({ dst: c.dst, src: c.src }))])
       await expectRefusal("COLUMN_ORDER_DIFFERS", edges().union(side).collect(), "unionByName", 'toDF("src", "dst")');
     const swapped = edges().select("dst", "src");
@@ -280,7 +289,11 @@ describe("defaults", () => {
       await expectRefusal("DEFAULT_IGNORED", apply(f), "passNulls: true", "passNulls: false");
     expect(await apply((n) => n ?? 0, true)).toEqual([1, 0]);
     expect(await apply((n) => n ?? 0, false)).toEqual([1, null]);
-    for (const f of [(n: number | null) => n! * 1, (n: number | null) => (n === null ? null : n), (n: number | null) => n!.valueOf() ?? 0])
+    for (const f of [
+      (n: number | null) => n! * 1,
+      (n: number | null) => (n === null ? null : n),
+      (n: number | null) => n!.valueOf() ?? 0,
+    ])
       expect(await apply(f)).toEqual([1, null]);
   });
 
@@ -294,7 +307,7 @@ describe("defaults", () => {
     ).toBe(1);
     expect(
       await rows()
-        .where(() => big && big.and(small))
+        .where(() => big && small.and(big))
         .count(),
     ).toBe(1);
   });

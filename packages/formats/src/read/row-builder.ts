@@ -106,7 +106,8 @@ function timesAsText(stored: ValueType): ValueType | undefined {
     return item && { kind: "list", item, isNullable: true };
   }
   if (stored.kind === "map") {
-    const [key, value] = [timesAsText(stored.key), timesAsText(stored.value)];
+    const key = timesAsText(stored.key);
+    const value = timesAsText(stored.value);
     return (key ?? value) && { kind: "map", key: key ?? UNKNOWN_TYPE, value: value ?? UNKNOWN_TYPE, isNullable: true };
   }
   if (stored.kind !== "struct") return undefined;

@@ -62,7 +62,8 @@ function replacing<R>(file: InputFile, own: Column<R>, directory: Column<unknown
   return {
     ...directory,
     reader(type) {
-      const [read, readOwn] = [directory.reader(type), own.reader(UNKNOWN_TYPE)];
+      const read = directory.reader(type);
+      const readOwn = own.reader(UNKNOWN_TYPE);
       return (record) => {
         checkReplacedValue(file, own.name, readOwn(record));
         return read(record);
