@@ -8,6 +8,7 @@ import { inspect } from "node:util";
 import { isMainThread } from "node:worker_threads";
 import { shortLocation } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { type ErrorDetails, VolleyError } from "@volley/engine/lib/errors.js";
+import { hideCredentials } from "@volley/engine/lib/text/credentials.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import { framesOf } from "./stack-frames.js";
 
@@ -50,7 +51,7 @@ export function withDetails(
   message: readonly string[],
   { place, record, inputFile, cutOffRows, codeFrame }: ErrorDetails,
 ): string {
-  const lines = [...message];
+  const lines = message.map(hideCredentials);
   if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
   if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
   if (inputFile !== undefined) lines.push(`  input file: ${inputFile}`);
@@ -109,5 +110,5 @@ function causeNotes({ cause, message }: VolleyError): string[] {
     if (!headline.includes(firstLine.slice(0, NOTE_WIDTH_MAX))) notes.push(`  caused by ${inner.name}: ${firstLine}`);
   }
   const frames = framesOf(cause).filter((line) => /:\d+\)?$/.test(line));
-  return [...notes.map((note) => stripTerminalEscapes(note.slice(0, NOTE_WIDTH_MAX))), ...frames];
+  return [...notes.map((note) => stripTerminalEscapes(hideCredentials(note).slice(0, NOTE_WIDTH_MAX))), ...frames];
 }

@@ -1,8 +1,8 @@
 /** Removes secrets from events, before they reach the event log, a report, the web UI or a listener. */
 
 import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
+import { HIDDEN, hideCredentials } from "@volley/engine/lib/text/credentials.js";
 
-const HIDDEN = "[hidden]";
 /** The most recent values are kept, so that a loop of queries does not fill the memory. */
 const VALUES_MAX = 1000;
 /** A shorter value may be an ordinary word, and so is hidden only between quotes. */
@@ -47,7 +47,7 @@ export class Redactor {
   }
 
   #redactText(given: string, field: string): string {
-    let text = given;
+    let text = FREE_TEXT.has(field) ? hideCredentials(given) : given;
     for (const value of FREE_TEXT.has(field) ? this.#values : []) {
       if (value.length >= DISTINCT_LENGTH) text = text.replaceAll(value, HIDDEN);
       else text = text.replaceAll(`'${value}'`, `'${HIDDEN}'`).replaceAll(`"${value}"`, `"${HIDDEN}"`);

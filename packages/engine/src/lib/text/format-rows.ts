@@ -1,6 +1,6 @@
 import { isDate, isPlainObject } from "../values/plain-object.js";
 import { formatTable } from "./format-table.js";
-import { describeRecord } from "./show-value.js";
+import { describeCell } from "./show-value.js";
 
 /** Formats the first `n` rows of an RDD as a table. Records have a column per field, and pairs a key and a value. */
 export function formatRows(rows: readonly unknown[], n: number): string {
@@ -27,7 +27,5 @@ function isObject(value: unknown): value is object {
 
 function textOf(value: unknown): string {
   if (typeof value === "string" || typeof value === "bigint") return String(value);
-  return isObject(value) && isDate(value) && !Number.isNaN(value.getTime())
-    ? value.toISOString()
-    : describeRecord(value);
+  return isObject(value) && isDate(value) && !Number.isNaN(value.getTime()) ? value.toISOString() : describeCell(value);
 }

@@ -2,31 +2,43 @@
 
 import { isDate, isPlainObject } from "../values/plain-object.js";
 import { temporalTypeOf } from "../values/temporal.js";
+import { HIDDEN, hideCredentials, isCredential } from "./credentials.js";
 
 /** Enough characters to identify a value without flooding a screen or a log. */
 const LENGTH_MAX = 200;
 const DEPTH_MAX = 4;
 const ITEMS_MAX = 10;
 
+interface Style {
+  readonly showsInstances: boolean;
+  readonly showsCredentials: boolean;
+}
+
 /**
  * Formats a value for an error message, in at most `lengthMax` characters and an ellipsis. An instance of a class is
- * only named, because its fields may be a whole session or hold credentials. Never throws.
+ * only named, because its fields may be a whole session or hold credentials. Fields with the names of credentials are
+ * hidden. Never throws.
  *
  * @example showValue({ id: 1n, tags: ["a"] }) // '{ id: 1n, tags: ["a"] }'
  */
 export function showValue(value: unknown, lengthMax = LENGTH_MAX): string {
-  return format(value, lengthMax, false);
+  return format(value, lengthMax, { showsInstances: false, showsCredentials: false });
 }
 
 /** Like `showValue`, but also shows the fields of class instances, as rows may be. Never runs the record's getters. */
 export function describeRecord(value: unknown): string {
-  return format(value, LENGTH_MAX, true);
+  return format(value, LENGTH_MAX, { showsInstances: true, showsCredentials: false });
 }
 
-function format(value: unknown, lengthMax: number, showsInstances: boolean): string {
+/** Like `describeRecord`, for a value that the user has asked to see, so nothing is hidden. */
+export function describeCell(value: unknown): string {
+  return format(value, LENGTH_MAX, { showsInstances: true, showsCredentials: true });
+}
+
+function format(value: unknown, lengthMax: number, style: Style): string {
   let text: string;
   try {
-    text = describe(value, 0, showsInstances);
+    text = describe(value, 0, style);
   } catch {
     // A proxy whose traps throw.
     return "(cannot be shown)";
@@ -34,22 +46,24 @@ function format(value: unknown, lengthMax: number, showsInstances: boolean): str
   return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 }
 
-function describe(value: unknown, depth: number, showsInstances: boolean): string {
+function describe(value: unknown, depth: number, style: Style): string {
   switch (typeof value) {
-    case "string":
-      return JSON.stringify(value.length > LENGTH_MAX ? `${value.slice(0, LENGTH_MAX)}…` : value);
+    case "string": {
+      const text = value.length > LENGTH_MAX ? `${value.slice(0, LENGTH_MAX)}…` : value;
+      return JSON.stringify(style.showsCredentials ? text : hideCredentials(text));
+    }
     case "bigint":
       return `${value}n`;
     case "object":
-      return value === null ? "null" : describeObject(value, depth, showsInstances);
+      return value === null ? "null" : describeObject(value, depth, style);
     case "function":
-      return depth === 0 && !showsInstances ? "a function" : "[function]";
+      return depth === 0 && !style.showsInstances ? "a function" : "[function]";
     default:
       return Object.is(value, -0) ? "-0" : String(value);
   }
 }
 
-function describeObject(value: object, depth: number, showsInstances: boolean): string {
+function describeObject(value: object, depth: number, style: Style): string {
   if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
   const temporalType = temporalTypeOf(value);
   if (temporalType !== undefined) return `Temporal.${temporalType} ${value}`;
@@ -59,18 +73,26 @@ function describeObject(value: object, depth: number, showsInstances: boolean): 
     return `${Object.prototype.toString.call(value).slice(8, -1)}(${value.byteLength} bytes)`;
   if (value instanceof Map) return `Map(${value.size})`;
   if (value instanceof Set) return `Set(${value.size})`;
-  const show = (part: unknown) => describe(part, depth + 1, showsInstances);
+  const show = (part: unknown) => describe(part, depth + 1, style);
   if (Array.isArray(value)) {
     const items = value.slice(0, ITEMS_MAX).map(show);
     return `[${items.join(", ")}${value.length > ITEMS_MAX ? `, … ${value.length} in all` : ""}]`;
   }
-  if (!showsInstances && !isPlainObject(value)) return nameInstance(value);
+  if (!style.showsInstances && !isPlainObject(value)) return nameInstance(value);
   const entries = Object.entries(Object.getOwnPropertyDescriptors(value)).filter(([, property]) => property.enumerable);
   if (entries.length === 0) return "{}";
+  const showField = (key: string, part: unknown) =>
+    !style.showsCredentials && isSecret(key, part) ? HIDDEN : show(part);
   const fields = entries
     .slice(0, ITEMS_MAX)
-    .map(([key, property]) => `${key}: ${"value" in property ? show(property.value) : "(getter)"}`);
+    .map(([key, property]) => `${key}: ${"value" in property ? showField(key, property.value) : "(getter)"}`);
   return `{ ${fields.join(", ")}${entries.length > ITEMS_MAX ? ", …" : ""} }`;
+}
+
+/** That a credential is missing is no secret, and may be the cause of the failure. */
+function isSecret(name: string, value: unknown): boolean {
+  if (value === null || value === undefined || value === "" || typeof value === "boolean") return false;
+  return isCredential(name, typeof value === "string" ? value : "");
 }
 
 function nameInstance(value: object): string {
@@ -80,5 +102,7 @@ function nameInstance(value: object): string {
 
 /** Names a value in a message, such as `field "age" has the value "x"`. */
 export function describeValueAt(path: string, value: unknown): string {
-  return `${path === "" ? "the row is" : `field ${JSON.stringify(path)} has the value`} ${describeRecord(value)}`;
+  if (path === "") return `the row is ${describeRecord(value)}`;
+  const isHidden = path.split(".").some((name) => isSecret(name, value));
+  return `field ${JSON.stringify(path)} has the value ${isHidden ? HIDDEN : describeRecord(value)}`;
 }

@@ -1,0 +1,40 @@
+import { expect, it } from "vitest";
+import { hideCredentials, isCredential } from "./credentials.js";
+import { formatRows } from "./format-rows.js";
+import { describeRecord, describeValueAt } from "./show-value.js";
+
+it("knows the names of credentials", () => {
+  const names = [
+    "password",
+    "DB_PASSWORD",
+    "passwordHash",
+    "pwd",
+    "client_secret",
+    "apiKey",
+    "X-Api-Key",
+    "access_token",
+    "Authorization",
+    "cookie",
+  ];
+  expect(names.filter((name) => !isCredential(name))).toEqual([]);
+  expect(["key", "sortKey", "token", "secretary", "passwordLength"].filter((name) => isCredential(name))).toEqual([]);
+  expect([15, 16].map((length) => isCredential("token", "x".repeat(length)))).toEqual([false, true]);
+});
+
+it.each([
+  ['{"id":1,"password":"a\\"b","n":2}', '{"id":1,"password":[hidden],"n":2}'],
+  ['in "{\\"password\\":\\"a\\\\\\"b\\",\\"n\\":2}"', 'in "{\\"password\\":[hidden],\\"n\\":2}"'],
+  ["{ secret: 'a', pwd: 1234, n: 2 }", "{ secret: [hidden], pwd: [hidden], n: 2 }"],
+  ['{"apiKey":"cut of', '{"apiKey":[hidden]'],
+  ['{"token":"123456789012345"}', '{"token":"123456789012345"}'],
+  ["at readSecret:12", "at readSecret:12"],
+])("hides the credentials of %s", (text, expected) => expect(hideCredentials(text)).toBe(expected));
+
+it("hides them in the records of messages, but not in those that show() prints", () => {
+  const row = { key: "k", user: { credentials: { a: 1 }, password: null }, line: '{"password":"x"}' };
+  expect(describeRecord(row)).toBe(
+    '{ key: "k", user: { credentials: [hidden], password: null }, line: "{\\"password\\":[hidden]}" }',
+  );
+  expect(describeValueAt("user.password", "x")).toBe('field "user.password" has the value [hidden]');
+  expect(formatRows([{ user: { password: "x" } }], 1)).toContain('password: "x"');
+});
