@@ -164,7 +164,7 @@ async function runQuery(output: Output, name: Query, directory: string, afterBat
   const path = join(directory, name);
   const target: Sink<unknown> = values.delta
     ? deltaSink(path, { key: name === "flights" ? "id" : undefined })
-    : fileSink(path, { format: "parquet" });
+    : fileSink(path, { format: "parquet", changelog: true });
   const sink: Sink<unknown> = {
     ...target,
     async addBatch(rdd, batchId, context) {

@@ -220,7 +220,7 @@ describe("input", () => {
     const source = memorySource<object>();
     const timed = readStream(vc, source).toDF(session, "at timestamp").withWatermark("at", 0);
     await using query = await timed.writeStream({ sink: memorySink() });
-    await feed(query, source, new Array(100).fill({ At: minute(0) }));
+    await feed(query, source, [{ at: minute(0) }], new Array(100).fill({ At: minute(0) }));
     expect(warnings).toEqual([
       expect.stringMatching(/"at" is null .* "At"/),
       expect.stringMatching(/100 rows .* is null/),
@@ -374,14 +374,19 @@ describe("sinks", () => {
     const [parquet, keyed, batches, json] = [newDirectory(), newDirectory(), newDirectory(), newDirectory()];
     await session.execute("create database market");
     const destinations = [
-      { sink: fileSink(parquet, { format: "parquet" }) },
-      { sink: fileSink(json, { format: "json" }) },
+      { sink: fileSink(parquet, { format: "parquet", changelog: true }) },
+      { sink: fileSink(json, { format: "json", changelog: true }) },
       { sink: deltaSink(keyed, { key: "id" }) },
       { table: "market.totals" },
       { foreachBatch: (df: F.DataFrame) => df.write.delta(batches) },
     ];
     for (const destination of destinations) {
-      const query = await exact(files).writeStream({ ...destination, outputMode: "complete", trigger: AVAILABLE_NOW });
+      const query = await exact(files).writeStream({
+        ...destination,
+        checkpointLocation: newDirectory(),
+        outputMode: "complete",
+        trigger: AVAILABLE_NOW,
+      });
       await query.awaitTermination();
     }
     const select = 'select concat_ws(\'|\', id, amount, epoch_us("at"), nested.id, epoch_us(nested."at")) as text';

@@ -129,7 +129,10 @@ const lookupJoin = (joinType: "inner" | "left"): Step => ({
   stream: (rows, { context, fixed }) =>
     rows
       .join(
-        tableOf(() => context.parallelize(fixed.filter(({ value }) => value !== null)), { key: (row) => row.key }),
+        tableOf(() => context.parallelize(fixed.filter(({ value }) => value !== null)), {
+          key: (row) => row.key,
+          keep: "last",
+        }),
         { key: (row) => row.key, joinType },
       )
       // The change of the table's row must stay with this row.
@@ -322,7 +325,7 @@ export const SINKS: Record<string, SinkKind> = {
     effects: ["adds", "updates", "replaces"],
     keepsOrder: true,
     open: (_context, path, effect) => ({
-      sink: fileSink(path),
+      sink: fileSink(path, { changelog: true }),
       read: async () => contentsAfter(savedBatches(path), effect),
     }),
   },

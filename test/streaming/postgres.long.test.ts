@@ -117,3 +117,40 @@ it("postgresSink stores a file once that is replaced while its batch is unfinish
   await loadReplacedFile(context(), newDirectory, postgresSink({ url: database.url, table: "deliveries" }));
   expect(await database.sql("SELECT value FROM deliveries ORDER BY value")).toBe("b\nc");
 });
+
+it.each([false, true])(
+  "complete mode deletes only its own groups that are gone; with a bad row: %s",
+  async (hasBadRow) => {
+    const table = `leaders_${hasBadRow}`;
+    await database.sql(
+      `CREATE TABLE ${table} (key text PRIMARY KEY CHECK (key <> 'bad'), value int); INSERT INTO ${table} VALUES ('other', 9)`,
+    );
+    const [votes, checkpointLocation] = [memorySource<string>(), newDirectory()];
+    const singles = readStream(context(), votes)
+      .groupByKey(String)
+      .count()
+      .filter(({ value }) => value === 1);
+    const after = async (...names: string[]) => {
+      votes.addData(names);
+      const sink = postgresSink({ url: database.url, table, key: "key" });
+      const options = { sink, badRecordSink: memorySink(), checkpointLocation, trigger: AVAILABLE_NOW };
+      await (await singles.writeStream({ ...options, outputMode: "complete" })).awaitTermination();
+      return database.sql(`SELECT string_agg(key, ' ' ORDER BY key) FROM ${table}`);
+    };
+    expect(await after("ada", "bo", ...(hasBadRow ? ["bad"] : []))).toBe("ada bo other");
+    expect(await after("ada", "cy")).toBe("bo cy other");
+    await database.sql(`INSERT INTO ${table} VALUES ('ada', 9)`);
+    expect(await after("bo", "cy")).toBe("ada other");
+  },
+);
+
+it("the error for a row that breaks a constraint does not show its password", async () => {
+  await database.sql("CREATE TABLE logins (id int CHECK (id > 0), password text)");
+  const logins = memorySource<object>();
+  const query = await readStream(context(), logins).writeStream({
+    sink: postgresSink({ url: database.url, table: "logins" }),
+  });
+  const { message } = await feed(query, logins, [{ id: 0, password: "made-up" }]).catch((error) => error);
+  expect(message).toContain("logins_id_check");
+  expect(message).not.toContain("made-up");
+});

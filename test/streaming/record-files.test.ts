@@ -105,7 +105,11 @@ it("a bad record fails the query, or is collected once", async () => {
     message: expect.stringContaining('a.json, byte 9: field "id" has the value "x"'),
   });
   const [output, badRecords] = [newDirectory(), context().collectionAccumulator<BadRecord>()];
-  await run(readStream(context(), fileSource(input, { ...options, badRecords })), fileSink(output, { format: "csv" }));
+  await run(
+    readStream(context(), fileSource(input, { ...options, badRecords })),
+    fileSink(output, { format: "csv" }),
+    newDirectory(),
+  );
   expect(sorted(await context().csvFile(output).collect())).toEqual([{ id: "1" }, { id: "2" }]);
   expect(badRecords.value).toHaveLength(1);
 });

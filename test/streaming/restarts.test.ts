@@ -103,15 +103,18 @@ it("refuses to write to the directory of another checkpoint", async () => {
   addFile(input, "1", ["monday"]);
   await run(linesOf(input), { sink: fileSink(output) });
   addFile(input, "2", ["tuesday"]);
-  for (const other of [newDirectory(), undefined]) {
+  for (const [other, code] of [
+    [newDirectory(), "OUTPUT_EXISTS"],
+    [undefined, "CHECKPOINT_REQUIRED"],
+  ]) {
     const second = run(linesOf(input), { sink: fileSink(output), checkpointLocation: other });
-    await expect(second).rejects.toMatchObject({ code: "OUTPUT_EXISTS" });
+    await expect(second).rejects.toMatchObject({ code });
   }
   await run(linesOf(input), { sink: fileSink(output) });
   expect(savedLines(output)).toEqual(["monday", "tuesday"]);
 });
 
-it("reads a file that replaces another, and warns about one that is modified in place", async () => {
+it("reads a file that replaces another, and continues one that grows", async () => {
   const warnings = collectWarnings();
   const input = newDirectory();
   for (const day of ["monday", "tuesday", "wednesday"]) {
@@ -123,8 +126,8 @@ it("reads a file that replaces another, and warns about one that is modified in 
   const readAgain = expect.stringContaining("again from its start");
   expect(warnings).toEqual([readAgain, readAgain]);
   appendFileSync(join(input, "export"), "thursday\n");
-  expect(await run(linesOf(input))).toEqual([]);
-  expect(warnings.slice(2)).toEqual([expect.stringContaining("modified after it had been read")]);
+  expect(await run(linesOf(input))).toEqual(["thursday"]);
+  expect(warnings).toHaveLength(2);
 });
 
 it.each(["in place", "by a rename"])("reads a file once that failed its batch and was corrected %s", async (how) => {
@@ -157,15 +160,15 @@ it("warns if a file has changed since a sink failed to write it", async () => {
   expect(warnings).toEqual([expect.stringContaining("missing or repeated rows")]);
 });
 
-it.each([1, 100_000])("warns if a file of %i lines is replaced by one that begins with them", async (count) => {
+it.each([1, 100_000])("continues a file of %i lines that is replaced by a longer one", async (count) => {
   const warnings = collectWarnings();
   const input = newDirectory();
   const lines = Array.from({ length: count }, (_, index) => `line ${index}`);
   addFile(input, "log", lines);
   await run(linesOf(input));
   addFile(input, "log", [...lines, "more"]);
-  expect(await run(linesOf(input))).toHaveLength(count + 1);
-  expect(warnings).toEqual([expect.stringContaining("again from its start")]);
+  expect(await run(linesOf(input))).toEqual(["more"]);
+  expect(warnings).toEqual([]);
 });
 
 it("does not read a directory again that was restored without its modification times", async () => {
@@ -187,7 +190,7 @@ it("does not read a directory again that was restored without its modification t
 it.each(["*", "batch-*/part-*"])("the pattern %s skips a batch that a file sink has not committed", async (pattern) => {
   const [input, output] = [newDirectory(), newDirectory()];
   addFile(input, "1", ["committed"]);
-  await run(linesOf(input), { sink: fileSink(output), checkpointLocation: undefined });
+  await run(linesOf(input), { sink: fileSink(output), checkpointLocation: newDirectory() });
   mkdirSync(join(output, "batch-00000001"));
   addFile(join(output, "batch-00000001"), "part-00000", ["pending"]);
   expect(await context().textFile(join(output, pattern)).collect()).toEqual(["committed"]);
@@ -196,7 +199,7 @@ it.each(["*", "batch-*/part-*"])("the pattern %s skips a batch that a file sink 
   expect(await run(linesOf(join(output, pattern)))).toEqual(["pending"]);
 });
 
-it("warns of keys and state of another type, unless the change is allowed", async () => {
+it("refuses keys and warns of state of another type, unless the change is allowed", async () => {
   const source = memorySource<number>();
   const rows = readStream(context(), source);
   const sums = (key: (n: number) => unknown, value: (n: number) => unknown) =>
@@ -215,13 +218,10 @@ it("warns of keys and state of another type, unless the change is allowed", asyn
   };
   const warnings = collectWarnings();
   await next(sums(Number, Number));
-  await next(sums(String, Number));
-  expect(warnings.splice(0)).toEqual([
-    warningWith("STATE_TYPE_CHANGED", '"key: number", but this query computes "key: string"'),
-  ]);
+  await expect(next(sums(String, Number))).rejects.toThrow('"key: number", but this query computes "key: string"');
   await next(sums(Number, String));
   expect(warnings.splice(0)).toEqual([
-    expect.stringContaining('"value: number", but this query computes "value: string"'),
+    warningWith("STATE_TYPE_CHANGED", '"value: number", but this query computes "value: string"'),
   ]);
 
   checkpointLocation = newDirectory();

@@ -69,7 +69,13 @@ it("fileSource reads objects oldest first", async () => {
   for (const name of ["z", "a", "sub/directory"])
     await minio.client.putObject({ Bucket: "test", Key: `ordered/${name}`, Body: name });
   const lines = readStream(vc, fileSource("s3://test/ordered", { maxFilesPerTrigger: 1 }));
-  await (await lines.writeStream({ sink: fileSink("s3://test/copy"), trigger: AVAILABLE_NOW })).awaitTermination();
+  await (
+    await lines.writeStream({
+      sink: fileSink("s3://test/copy"),
+      checkpointLocation: "s3://test/copy-state",
+      trigger: AVAILABLE_NOW,
+    })
+  ).awaitTermination();
   expect(await vc.textFile("s3://test/copy/batch-*").collect()).toEqual(["z", "a"]);
 });
 

@@ -13,6 +13,7 @@ import {
   memorySource,
   readStream,
 } from "volley/streaming";
+import { warningsOf } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows, gate, savedLines, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext();
@@ -100,7 +101,7 @@ it("leaving the loop stops the query, and a restart repeats the open batch from 
   await (await rest.writeStream({ sink, checkpointLocation })).awaitTermination();
   expect(sink.batches).toEqual([
     { batchId: 1, rows: [2, 3] },
-    { batchId: 2, rows: [100] },
+    { batchId: 2, rows: [4, 5, 100] },
   ]);
 });
 
@@ -149,4 +150,13 @@ it("stopping a query does not wait for an iterable's pending row, and ignores a 
   await Promise.all([query.stop(), closed.opened]);
   released.open();
   await expect(query.awaitTermination()).resolves.not.toBeInstanceOf(Error);
+});
+
+it("stop() waits only a few seconds for a sink, and says that it leaves the rows of an iterable behind", async () => {
+  const [isCalled, warnings] = [gate(), warningsOf(context())];
+  const sink = foreachBatch(() => new Promise(() => isCalled.open()));
+  const query = await readStream(context(), iterableSource(new Set([1]))).writeStream({ sink });
+  await isCalled.opened;
+  await query.stop();
+  expect(warnings).toEqual([expect.stringContaining("stop({ drain: true })")]);
 });

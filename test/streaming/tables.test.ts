@@ -135,7 +135,7 @@ it("tableOf gets new files, and keeps its rows if a refresh fails", async () => 
       context()
         .textFile(files)
         .map((line) => line.split(",")),
-    { key: ([name]) => name, refresh: 1 },
+    { key: ([name]) => name, refresh: 1, keep: "last" },
   );
   const [orders, sink] = [memorySource<string | null>(), memorySink<string>()];
   const query = await readStream(context(), orders)
@@ -153,7 +153,7 @@ it("tableOf gets new files, and keeps its rows if a refresh fails", async () => 
     ["ada Rome", "grace Lima"],
     ["grace Lima"],
   ]);
-  expect(warnings).toEqual([expect.stringContaining("same key"), expect.stringContaining("keeps the old rows")]);
+  expect(warnings).toEqual([expect.stringContaining("keeps the old rows")]);
   expect(context().getPersistentRDDs().size).toBe(0);
 });
 
@@ -198,7 +198,7 @@ it.each<[unknown, unknown, string | undefined]>([
   expect(warnings).toEqual(message === undefined ? [] : joins.map(() => expect.stringContaining(message)));
 });
 
-it("warns if skipBatch or an added join leaves a table incomplete", async () => {
+it("warns if skipBatch leaves a table incomplete, and fails if an added join does", async () => {
   const [warnings, checkpointLocation] = [warningsOf(context()), newDirectory()];
   const changes = memorySource<Change>();
   changes.addData([[1, { n: 1 }]]);
@@ -213,8 +213,8 @@ it("warns if skipBatch or an added join leaves a table incomplete", async () => 
   await (await joined.writeStream({ ...options, skipBatch: 0 })).awaitTermination();
   expect(warnings.splice(0).at(-1)).toContain('also skips changes of the table from its memorySource named "table"');
   const twice = joined.join(table, { key: ([row]) => row }).name("second");
-  await (await twice.writeStream({ ...options, allowChanges: ["operators"] })).awaitTermination();
-  expect(warnings).toEqual([expect.stringContaining("lacks the keys that were read before")]);
+  const query = await twice.writeStream({ ...options, allowChanges: ["operators"] });
+  await expect(query.awaitTermination()).rejects.toThrow("lacks the keys that were read before");
 });
 
 it("names the line of toTable for an invalid key", async () => {

@@ -20,7 +20,7 @@ export function splitFiles(files: readonly InputFile[], rangeBytes: number): Fil
   return files.flatMap((file) => {
     const ranges: FileRange[] = [];
     const isSplittable = file.codec === undefined && file.encoding === undefined && file.isSequential !== true;
-    let start = 0;
+    let start = file.firstByte ?? 0;
     for (; isSplittable && file.size - start > length * SLOP; start += length) ranges.push({ file, start, length });
     ranges.push({ file, start, length: file.size - start });
     return ranges;
@@ -68,7 +68,11 @@ export async function alignCsvRanges(
   const job = createSource(context, parts, scan, { name: "scanCsvQuotes" });
   const scans = await (planner?.collect(job) ?? job.collect());
   const scanByRange = new Map(parts.map((range, index) => [range, scans[index]]));
-  return alignSplits(ranges, (range) => scanByRange.get(range) ?? {});
+  return alignSplits(
+    ranges,
+    (range) => scanByRange.get(range) ?? {},
+    ({ file }) => file.firstByte ?? 0,
+  );
 }
 
 function isWholeFile({ file, length }: FileRange): boolean {

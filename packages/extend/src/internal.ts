@@ -10,6 +10,7 @@ export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { adviseMinPartitions } from "@volley/engine/compiler/operator-facts.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
+export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { isConditionError } from "@volley/engine/lib/warning-codes.js";
@@ -33,6 +34,7 @@ export { loadScope } from "./load-scope.js";
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 export { joinPartitions, mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";
 export { isOptimized } from "./optimizations.js";
+export { queryScope } from "./query-scope.js";
 export { onBlockLost, refillCheckpoint } from "./recovery.js";
 export { releaseRdd, retainRdd } from "./retain.js";
 export { copyOfValue, nodeOf, servicesOf } from "./services-of.js";
@@ -66,6 +68,7 @@ export {
   partsOfField,
   partsOfItem,
   pathOfFileUrl,
+  readFileLines,
   replaceThread,
   requireText,
   retryOutages,

@@ -16,6 +16,15 @@ import { deleteRows, lockForUpsert, rejectDuplicateKeys, upsertRows } from "./up
  */
 export type BeforeInsert = (connection: Connection, target: Table) => Promise<boolean>;
 
+/** What a streaming sink adds to a save. */
+export interface SinkHooks {
+  /** Whether the rows are the changes of a table. */
+  readonly isTable: boolean;
+  readonly beforeInsert: BeforeInsert;
+  /** Runs in the same transaction, while the staging table has the rows that were written. */
+  readonly afterInsert: ((connection: Connection, plan: SavePlan) => Promise<void>) | undefined;
+}
+
 const STATUS_CHECKS_MAX = 20;
 const STATUS_CHECK_INTERVAL_MS = 500;
 

@@ -1,11 +1,17 @@
 /** A connection to PostgreSQL, on the driver or in a task. Its failures are VolleyErrors without the password. */
 
-import type { Client } from "pg";
+import type { Client, ClientConfig } from "pg";
 import { TaskContext, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
 import { invalid } from "./options.js";
 
 const CONNECT_TIMEOUT_MS = 20_000;
+/** The message of `pg` for a server that answers the request for TLS with "N". Its error has no code. */
+const TLS_DECLINED = "The server does not support SSL connections";
+/** The SQLSTATE with which pg_hba.conf rejects a connection, as a line `hostnossl` does one with TLS. */
+const NO_MATCHING_RULE = "28000";
+/** The violations of NOT NULL and CHECK, whose detail is "Failing row contains (...)". */
+const QUOTES_ROW = ["23502", "23514"];
 
 /** These make the text of values independent of the server's and the role's settings. */
 const TRANSACTION_SETTINGS = [
@@ -34,6 +40,8 @@ export function quoteName(name: string): string {
 
 export class Connection {
   readonly client: Client;
+  /** Whether errors leave out the row that breaks a constraint. The server lists its values without their names. */
+  hidesRows = false;
   /** What the connection is for, such as `read table "orders"`. Error messages start with it. */
   readonly #purpose: string;
 
@@ -44,14 +52,29 @@ export class Connection {
     client.on("error", () => {});
   }
 
+  /** Without a stated mode, it behaves like libpq's default `sslmode=prefer`. In `pg`, that mode requires verified TLS. */
   static async open(url: string, purpose: string): Promise<Connection> {
-    const connection = new Connection(createClient(url), purpose);
+    const asStated = new Connection(createClient(url), purpose);
+    const isStated = /[?&]ssl\w*=/.test(url) || Boolean(process.env.PGSSLMODE);
+    if (!isStated && !asStated.client.host.startsWith("/")) {
+      const encrypted = new Connection(createClient(url, { ssl: { rejectUnauthorized: false } }), purpose);
+      const error = await encrypted.#connect();
+      if (error === undefined) return encrypted;
+      if (error.message !== TLS_DECLINED && error.code !== NO_MATCHING_RULE) throw encrypted.convertError(error);
+    }
+    const error = await asStated.#connect();
+    if (error !== undefined) throw asStated.convertError(error);
+    return asStated;
+  }
+
+  /** Returns the failure, if there is one. */
+  async #connect(): Promise<ServerError | undefined> {
     try {
-      await connection.client.connect();
-      return connection;
+      await this.client.connect();
+      return undefined;
     } catch (error) {
-      await connection.close();
-      throw connection.convertError(error);
+      await this.close();
+      return error as ServerError;
     }
   }
 
@@ -97,7 +120,8 @@ export class Connection {
     // Only the server's errors have a severity. An AggregateError from connecting has no message.
     const reason = severity === undefined ? `${message || code} (${host}:${port})` : `${message} (SQLSTATE ${code})`;
     const column = /^COPY .*?, (column .*)/s.exec(where ?? "")?.[1];
-    const text = [`cannot ${this.#purpose}: ${reason}`, column, detail, hint].filter(Boolean).join("; ");
+    const shownDetail = this.hidesRows && QUOTES_ROW.includes(code) ? undefined : detail;
+    const text = [`cannot ${this.#purpose}: ${reason}`, column, shownDetail, hint].filter(Boolean).join("; ");
     if (severity !== undefined) return new VolleyError(codeOfSqlState(code), text);
     return new VolleyError(message.startsWith("SASL") ? "UNAUTHORIZED" : "POSTGRES_UNAVAILABLE", text);
   }
@@ -114,11 +138,11 @@ function codeOfSqlState(state: string): VolleyError["code"] {
   return /^(08|40|53|57P|58)/.test(state) ? "POSTGRES_UNAVAILABLE" : "POSTGRES_QUERY_FAILED";
 }
 
-function createClient(connectionString: string): Client {
+function createClient(connectionString: string, tls: Pick<ClientConfig, "ssl"> = {}): Client {
   const { Client } = loadPeer("pg");
   try {
     const timeouts = { connectionTimeoutMillis: CONNECT_TIMEOUT_MS, keepAlive: true };
-    return new Client({ connectionString, fallback_application_name: "volley", ...timeouts });
+    return new Client({ connectionString, fallback_application_name: "volley", ...timeouts, ...tls });
   } catch (error) {
     // The parser's error can contain the URL. Other errors are about a certificate file that the URL names.
     const { syscall, message } = error as NodeJS.ErrnoException;

@@ -71,6 +71,7 @@ const RULES = {
   schema: [isZodSchema, "a schema of zod 4"],
   mode: [(value) => ["append", "overwrite", "upsert"].includes(value as string), '"append", "overwrite" or "upsert"'],
   key: [(value) => isText(value) || isNames(value), "the name of a column, or an array of names"],
+  changelog: [(value) => typeof value === "boolean", "true or false"],
   retryTimeout: [(value) => typeof value === "number" || isText(value), 'milliseconds, or text such as "5 minutes"'],
   signal: [(value) => value instanceof AbortSignal, "an AbortSignal"],
 } satisfies Record<string, OptionRule>;

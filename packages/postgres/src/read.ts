@@ -1,7 +1,7 @@
 /** The sources. The driver plans one query per partition, and tasks run them. */
 
 import { type RDD, type VolleyContext, VolleyError } from "volley";
-import { createSourceAsync, declareFacts, type Planner, type Splits } from "volley/extend";
+import { createSourceAsync, declareFacts, type Planner, postEvent, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
 import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
@@ -94,6 +94,8 @@ export function postgresQuery<T = PostgresRow>(context: VolleyContext, options: 
   const { url, query, values } = options;
   const schema = options.schema as ZodSchema | undefined;
   const split = { query, values: values?.map(queryParameter) };
+  // The server quotes a value that it rejects.
+  postEvent(context, { kind: "secrets", values: (split.values ?? []).flat(Number.POSITIVE_INFINITY).map(String) });
   return source(context, [split], { url, purpose: "run the query", schema }, "postgresQuery");
 }
 

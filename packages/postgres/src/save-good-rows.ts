@@ -7,7 +7,7 @@ import { type RDD, VolleyError } from "volley";
 import { formatRow } from "volley/internal";
 import type { ZodSchema } from "volley/schema";
 import type { Table } from "./catalog.js";
-import { type BeforeInsert, commitRows, moveRows } from "./commit.js";
+import { commitRows, moveRows, type SinkHooks } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { type SaveToPostgresOptions, upsertKey } from "./options.js";
 import { closeSave, openSave } from "./save.js";
@@ -15,9 +15,7 @@ import { CopyEncoder, copyLines } from "./save-task.js";
 
 export type BadRow = [text: string, error: string];
 
-interface BatchHooks {
-  readonly isTable: boolean;
-  readonly beforeInsert: BeforeInsert;
+interface BatchHooks extends SinkHooks {
   /** Is called for each row that fails. It may throw, to end the save. */
   readonly onFailure: (row: BadRow) => void;
   /** Runs last in the transaction. */
@@ -81,6 +79,7 @@ export async function saveGoodRows(
       before = failed.length;
       await writePart(failed.splice(0).map(([row]) => row));
     }
+    await hooks.afterInsert?.(connection, plan);
     await hooks.beforeCommit(
       connection,
       plan.target,
@@ -131,6 +130,6 @@ export async function recordedBadRows(connection: Connection, target: Table, key
   return found.flatMap(({ bytes }) => JSON.parse(String(bytes)) as BadRow[]);
 }
 
-async function exists(connection: Connection, table: string): Promise<boolean> {
+export async function exists(connection: Connection, table: string): Promise<boolean> {
   return (await connection.query<unknown[]>("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 }

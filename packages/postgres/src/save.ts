@@ -1,9 +1,9 @@
 import { type ActionOptions, type RDD, VolleyError } from "volley";
 import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
-import { warnInProcess } from "volley/internal";
+import { isCredential, warnInProcess } from "volley/internal";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
-import { type BeforeInsert, commitRows, moveRows, rejectCascades } from "./commit.js";
+import { commitRows, moveRows, rejectCascades, type SinkHooks } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
 import { requireStorableField } from "./format-values.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
@@ -43,7 +43,7 @@ export async function saveRows(
   rdd: RDD<unknown>,
   options: SaveToPostgresOptions,
   name: string,
-  { beforeInsert, isTable = false }: { readonly beforeInsert?: BeforeInsert; readonly isTable?: boolean } = {},
+  { beforeInsert, afterInsert, isTable = false }: Partial<SinkHooks> = {},
 ): Promise<void> {
   const key = upsertKey(name, options);
   let opening: Promise<OpenSave> | undefined;
@@ -60,7 +60,11 @@ export async function saveRows(
     const staged = await staging.collect({ signal: options.signal });
     const { connection, plan } = await (opening as Promise<OpenSave>);
     await refuseRoundedRows(rdd, plan, options, name);
-    await commitRows(connection, plan, () => moveRows(connection, plan, staged), options, beforeInsert);
+    const write = async () => {
+      await moveRows(connection, plan, staged);
+      await afterInsert?.(connection, plan);
+    };
+    await commitRows(connection, plan, write, options, beforeInsert);
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.
     await opening?.then(
@@ -84,6 +88,7 @@ export async function openSave(
   const connection = await Connection.open(url, purpose);
   try {
     const target = await findTable(connection, table);
+    connection.hidesRows = target.columns.some(({ name }) => isCredential(name) || /token$/i.test(name));
     const other = jsonText.find(
       (name) => !target.columns.some((one) => one.name === name && /^jsonb?$/.test(one.type)),
     );

@@ -2,10 +2,11 @@
 
 import { type RDD, VolleyError } from "volley";
 import { postEvent } from "volley/extend";
-import { parseDuration, retryOutages, type Warn } from "volley/internal";
+import { hideCredentials, parseDuration, retryOutages, type Warn } from "volley/internal";
 import type { Table } from "./catalog.js";
 import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";
+import { deleteGoneGroups } from "./gone-groups.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { saveRows } from "./save.js";
 import { type BadRow, recordBadRows, recordedBadRows, saveGoodRows } from "./save-good-rows.js";
@@ -14,15 +15,19 @@ import { type BadRow, recordBadRows, recordedBadRows, saveGoodRows } from "./sav
 export interface PostgresSinkOptions extends Omit<SaveToPostgresOptions, "signal"> {
   /** How long to retry while the server is unavailable: milliseconds, or text. The default is "5 minutes". */
   readonly retryTimeout?: number | string | undefined;
+  /** Without `key`, allows totals in the output modes "update" and "complete", so that the table has every version of each. */
+  readonly changelog?: boolean | undefined;
 }
 
 /** The fields of `SinkContext` that the sink uses. */
 interface CallingQuery {
   readonly queryId: string;
-  /** A query always passes it. Without it, a repeated batch cannot be told from a restored one, which causes a warning. */
+  /** A query always passes it. Without it, a repeated batch cannot be told from a restored one, which is an error. */
   readonly batchTimeMs?: number;
   readonly signal: AbortSignal;
   readonly isTable?: boolean | undefined;
+  /** @internal See `SinkContext`. */
+  readonly totals?: "all" | "changed" | undefined;
   /** @internal Tells the query whether the table already has the batch. */
   readonly reportBatch?: ((hasBatch: boolean) => void) | undefined;
   /** @internal It is defined if the query has a `badRecordSink`. */
@@ -35,6 +40,10 @@ export interface PostgresSink<T> {
   readonly acceptsTables?: true;
   /** @internal See `Sink` in `volley/streaming`. */
   readonly storesExactValues?: true;
+  /** @internal See `Sink` in `volley/streaming`. */
+  readonly unkeyed?:
+    | { readonly name: string; readonly overwrites?: "always"; readonly isChangelog: boolean }
+    | undefined;
   /** Writes one batch, unless the query has already committed it to the table. */
   addBatch(rdd: RDD<T>, batchId: number, query: CallingQuery): Promise<void>;
 }
@@ -52,13 +61,20 @@ const runToBatches = new WeakMap<AbortSignal, Map<string, number>>();
  *
  * For a table from `toTable`, it upserts the value of each changed key and deletes each removed key. The table's key is
  * the value of the `key` column, or an object or array with the values of several.
+ * In the output mode "complete", an upsert also deletes the keys that this query wrote earlier and no longer has.
  *
  * @throws the errors of `saveToPostgres`, from the query. With a `badRecordSink`, the rows that do not fit go there instead
  * @throws OUTPUT_EXISTS from the query, if the table has batches that a restored checkpoint lacks
  * @example postgresSink({ url, table: "page_views", key: "page" })
  */
 export function postgresSink<T extends object>(given: PostgresSinkOptions): PostgresSink<T> {
-  validateOptions("postgresSink", given, ["url", "table"], ["mode", "key", "schema", "jsonText", "retryTimeout"]);
+  validateOptions(
+    "postgresSink",
+    given,
+    ["url", "table"],
+    ["mode", "key", "schema", "jsonText", "retryTimeout", "changelog"],
+  );
+  const { changelog = false } = given;
   const timeoutMs = parseDuration(given.retryTimeout ?? "5 minutes", "postgresSink: retryTimeout");
   const mode = given.mode ?? (given.key === undefined ? "append" : "upsert");
   const options = { ...given, mode, key: given.key && upsertKey("postgresSink", { ...given, mode }) };
@@ -68,15 +84,27 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
   return {
     acceptsTables: true,
     storesExactValues: true,
+    unkeyed:
+      mode === "upsert"
+        ? undefined
+        : { name: "postgresSink", isChangelog: changelog, ...(mode === "overwrite" && { overwrites: "always" }) },
     async addBatch(rdd, batchId, query) {
       if (query?.queryId === undefined)
         throw invalid("postgresSink needs all three arguments of addBatch. Pass it to writeStream, or pass them on");
       const { signal, isTable = false } = query;
       if (isTable && mode !== "upsert") throw invalid("postgresSink needs the option key to write a table");
       const warn: Warn = (code, message) => postEvent(rdd.context, { kind: "warning", code, message });
+      if (query.batchTimeMs === undefined && !checkedRuns.has(signal))
+        warn(
+          "BATCH_ALREADY_WRITTEN",
+          "postgresSink got no batchTimeMs, so after a restore of the checkpoint it would take new batches for written " +
+            "ones, and skip them. Pass the whole third argument on: sink.addBatch(rdd, batchId, query)",
+        );
+      const hasAllGroups = mode === "upsert" && query.totals === "all";
+      const afterInsert = hasAllGroups ? deleteGoneGroups.bind(undefined, query.queryId) : undefined;
       const written = runToBatches.get(query.signal) ?? new Map<string, number>();
       runToBatches.set(query.signal, written);
-      const hasNothingToWrite = mode !== "overwrite" && (await rdd.isEmpty());
+      const hasNothingToWrite = mode !== "overwrite" && !hasAllGroups && (await rdd.isEmpty());
       // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
       if (hasNothingToWrite && checkedRuns.has(query.signal)) return;
       /** An attempt whose connection was lost may have committed the batch. */
@@ -98,23 +126,20 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
           throw invalid(`postgresSink: a query can write each batch to the table ${options.table} only once`);
         written.set(target, batchId);
         isRepeated = true;
-        if (!isNew && query.batchTimeMs === undefined) {
-          const message =
-            `postgresSink skips batch ${batchId}, because ${table.name} has a batch with that id. If the checkpoint was ` +
-            "restored from a backup, its rows are lost. Pass batchTimeMs on to addBatch, so that the sink can detect that";
-          warn("BATCH_ALREADY_WRITTEN", message);
-        }
         badRows = isNew ? [] : await recordedBadRows(connection, table, key);
         return isNew;
       };
       const requireSink = ([text, error]: BadRow) => {
         if (query.rejectRows !== undefined) return;
         const advice = "To set such rows aside, give writeStream a badRecordSink.";
-        throw new VolleyError("INVALID_DATA", `${error}\nThe row is ${text.slice(0, SHOWN_ROW_LENGTH_MAX)}. ${advice}`);
+        throw new VolleyError(
+          "INVALID_DATA",
+          `${error}\nThe row is ${hideCredentials(text.slice(0, SHOWN_ROW_LENGTH_MAX))}. ${advice}`,
+        );
       };
       const save = async () => {
         try {
-          await saveRows(rdd, { ...options, signal }, "postgresSink", { beforeInsert, isTable });
+          await saveRows(rdd, { ...options, signal }, "postgresSink", { beforeInsert, afterInsert, isTable });
         } catch (error) {
           if (!VolleyError.is(error, "INVALID_DATA")) throw error;
           const beforeCommit = async (connection: Connection, table: Table, rows: BadRow[]) => {
@@ -126,7 +151,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
           await saveGoodRows(
             rdd,
             { ...options, signal },
-            { isTable, beforeInsert, onFailure: requireSink, beforeCommit },
+            { isTable, beforeInsert, afterInsert, onFailure: requireSink, beforeCommit },
           );
         }
       };

@@ -142,10 +142,10 @@ function matchOf(key: readonly string[]): string {
   return `given.${TAG_COLUMN} = ANY($1) AND ${sameKey(key)}`;
 }
 
-function sameKey(key: readonly string[]): string {
+export function sameKey(key: readonly string[]): string {
   return key.map((name) => `stored.${quoteName(name)} = given.${quoteName(name)}`).join(" AND ");
 }
 
-function nameList(names: readonly string[], prefix = ""): string {
+export function nameList(names: readonly string[], prefix = ""): string {
   return names.map((name) => prefix + quoteName(name)).join(", ");
 }

@@ -108,7 +108,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.map(f as never),
       (pairs) => pairs.mapValues(f as never),
-      { returnsInputRows: false },
+      { returnsInputRows: false, f },
     );
   }
 
@@ -120,7 +120,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.filter(f),
       (pairs) => pairs.filter((pair) => f(pair[1])),
-      { returnsInputRows: true },
+      { returnsInputRows: true, f },
     );
   }
 
@@ -130,7 +130,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.flatMap(f as never),
       (pairs) => pairs.flatMapValues(f as never),
-      { returnsInputRows: false },
+      { returnsInputRows: false, f },
     );
   }
 
@@ -144,7 +144,7 @@ export class DataStream<T> {
     return this.#mapRows(
       (rows) => rows.mapAsync(f as never, options as AsyncOptions),
       (pairs) => mapValuesAsync(pairs as never, f, options) as never,
-      { returnsInputRows: false },
+      { returnsInputRows: false, f },
     );
   }
 
@@ -188,6 +188,7 @@ export class DataStream<T> {
       returnsInputRows: false,
       parents: [withoutEventTime(this.#node)],
       delayMs: undefined,
+      functions: [f],
       transformSite: new CallSite("transform"),
       apply,
     });
@@ -231,6 +232,7 @@ export class DataStream<T> {
     return this.#derive({
       kind: "stateful",
       site: new CallSite("dropDuplicates"),
+      functions: [key],
       parents: [this.#node],
       delayMs,
       operator,
@@ -250,6 +252,7 @@ export class DataStream<T> {
     return this.#derive({
       kind: "stateful",
       site: new CallSite("dropDuplicatesWithinWatermark"),
+      functions: [key],
       parents: [this.#node],
       delayMs,
       operator,
@@ -284,6 +287,7 @@ export class DataStream<T> {
       parents: [tableInput],
       delayMs: undefined,
       tableInput,
+      functions: [key, value],
       apply: ([rdd]) => site.attribute(() => rdd.map(toTableRow as never)),
     });
   }
@@ -335,7 +339,14 @@ export class DataStream<T> {
       afterMs: parseDuration(after, "join: after"),
       joinType,
     });
-    return this.#derive({ kind: "stateful", site: new CallSite("join"), parents, delayMs: undefined, operator });
+    return this.#derive({
+      kind: "stateful",
+      site: new CallSite("join"),
+      functions: [leftKey, rightKey],
+      parents,
+      delayMs: undefined,
+      operator,
+    });
   }
 
   /**
@@ -396,6 +407,7 @@ export class DataStream<T> {
    * Starts a query that writes this stream to a sink, or continues the query that `checkpointLocation` describes.
    *
    * @throws INVALID_ARGUMENT if an operator lacks `withWatermark`, or cannot run in the output mode
+   * @throws CHECKPOINT_REQUIRED if each run would append the same stored rows again
    * @throws CHECKPOINT_IN_USE if a running query uses the local checkpoint
    * @throws CHECKPOINT_MISMATCH if the checkpoint has other sources, stateful operators, windows or partitions
    * @throws FILE_DAMAGED if the checkpoint is damaged
@@ -420,6 +432,7 @@ export class DataStream<T> {
     return this.#derive({
       kind: "stateful",
       site,
+      functions: [key],
       parents: [this.#node, table.node],
       delayMs,
       operator: tableJoin(join),
@@ -434,7 +447,7 @@ export class DataStream<T> {
   #mapRows<U>(
     plain: (rows: RDD<T>) => unknown,
     timed: (pairs: RDD<Timed<T>>) => unknown,
-    { returnsInputRows }: { returnsInputRows: boolean },
+    { returnsInputRows, f }: { returnsInputRows: boolean; f: unknown },
   ): DataStream<U> {
     const { delayMs } = this.#node;
     const create = (delayMs === undefined ? plain : timed) as (rdd: RDD<unknown>) => RDD<unknown>;
@@ -445,6 +458,7 @@ export class DataStream<T> {
       kind: "stateless",
       keepsPartitions: true,
       returnsInputRows,
+      functions: [f],
       parents: [this.#node],
       delayMs,
       apply,

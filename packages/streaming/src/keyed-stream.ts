@@ -93,6 +93,7 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
       derive({
         kind: "stateful",
         site,
+        functions: [key, aggregator.add],
         parents,
         delayMs: undefined,
         operator: keyTotals(key, aggregator, timeToLiveMs),
@@ -146,15 +147,22 @@ export class KeyedStream<K, T> extends GroupedStream<K, T, false> {
     requireAnyFunction(f, "flatMapGroupsWithState");
     const { node, key, timeToLiveMs, site, derive } = this.#grouping;
     const operator = groupsWithState(key, f as GroupFunction, node.delayMs !== undefined, timeToLiveMs);
-    return derive({ kind: "stateful", site, parents: [node], delayMs: undefined, operator });
+    return derive({ kind: "stateful", site, functions: [key, f], parents: [node], delayMs: undefined, operator });
   }
 
   #windowed(operatorOf: (aggregator: Aggregator) => StatefulOperator): GroupedStream<K, T, true> {
-    const { node, timeToLiveMs, site, derive } = this.#grouping;
+    const { node, key, timeToLiveMs, site, derive } = this.#grouping;
     if (Number.isFinite(timeToLiveMs))
       throw invalidArgument("timeToLive does not apply to windows, because the watermark removes their state");
     return new GroupedStream((aggregator) =>
-      derive({ kind: "stateful", site, parents: [node], delayMs: node.delayMs, operator: operatorOf(aggregator) }),
+      derive({
+        kind: "stateful",
+        site,
+        functions: [key, aggregator.add],
+        parents: [node],
+        delayMs: node.delayMs,
+        operator: operatorOf(aggregator),
+      }),
     );
   }
 }

@@ -3,7 +3,7 @@
 import { HashPartitioner, type RDD, type VolleyContext } from "volley";
 import { CallSite, checkOptions, type RddLike } from "volley/extend";
 import { requireAnyFunction } from "volley/internal";
-import { invalidArgument } from "./core/arguments.js";
+import { invalidArgument, requireOneOf } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { RowFunction } from "./operators/event-time.js";
 import { lastValues, mergedChanges } from "./operators/table-changes.js";
@@ -87,8 +87,10 @@ export class StreamTable<K, V> {
 
 /** The options of `tableOf`. */
 export interface TableOfOptions<K, V> {
-  /** Returns the key of a row. If several rows have the same key, the last one counts, with a warning. */
+  /** Returns the key of a row. Different rows with the same key fail the query, unless `keep` is set. */
   readonly key: (row: V) => K;
+  /** Of several rows with the same key, the last one counts. */
+  readonly keep?: "last" | undefined;
   /** The first batch after this much time loads the table again. By default, each run of a query loads it once. */
   readonly refresh?: Duration | undefined;
 }
@@ -119,10 +121,17 @@ export function tableOf<K, V>(
   options: TableOfOptions<K, V>,
 ): LookupTable<K, V> {
   requireAnyFunction(load, "tableOf");
-  checkOptions(options, "tableOf", ["key", "refresh"]);
-  const { key, refresh } = options;
+  checkOptions(options, "tableOf", ["key", "refresh", "keep"]);
+  const { key, refresh, keep } = options;
+  if (keep !== undefined) requireOneOf(keep, "tableOf: keep", ["last"]);
   requireAnyFunction(key, "tableOf: key");
   const refreshMs =
     refresh === undefined ? Number.POSITIVE_INFINITY : parsePositiveDuration(refresh, "tableOf: refresh");
-  return new LookupTable({ load, key: key as RowFunction, refreshMs, site: new CallSite("tableOf") });
+  return new LookupTable({
+    load,
+    key: key as RowFunction,
+    refreshMs,
+    keepsLast: keep === "last",
+    site: new CallSite("tableOf"),
+  });
 }

@@ -582,25 +582,23 @@ describe("the streaming sink", () => {
     await sql("DROP TABLE volley_streaming_batches");
   });
 
-  it("warns if it skips a batch whose time it was not given, and does not record an empty batch", async () => {
+  it("needs the time of a batch, and does not record an empty batch", async () => {
     await sql("CREATE TABLE untimed (n int)");
-    const warnings = warningsOf(vc);
-    const writeInNewRun = (rows: { n: number }[]) => {
-      const query = { queryId: "untimed", signal: new AbortController().signal };
+    const writeInNewRun = (rows: { n: number }[], time: object = { batchTimeMs: 1 }) => {
+      const query = { queryId: "untimed", signal: new AbortController().signal, ...time };
       return postgresSink({ url, table: "untimed" }).addBatch(vc.parallelize(rows, 1), 0, query);
     };
     await writeInNewRun([]);
+    await expect(writeInNewRun([{ n: 1 }], {})).rejects.toMatchObject({ code: "BATCH_ALREADY_WRITTEN" });
     await writeInNewRun([{ n: 1 }]);
-    expect(warnings).toEqual([]);
     await writeInNewRun([{ n: 2 }]);
-    await expect.poll(() => warnings, POLL).toEqual([warningWith("BATCH_ALREADY_WRITTEN", "skips batch 0")]);
     expect(await sql("SELECT sum(n) FROM untimed")).toBe("1");
     await sql("DROP TABLE volley_streaming_batches");
   });
 
   it("rejects a second write of a batch to one table under another name, but allows a retry", async () => {
     await sql("CREATE TABLE twice (n int CHECK (n < 10))");
-    const query = { queryId: "twice", signal: new AbortController().signal };
+    const query = { queryId: "twice", batchTimeMs: 1, signal: new AbortController().signal };
     const write = (table: string, n: number) =>
       postgresSink({ url, table }).addBatch(vc.parallelize([{ n }], 1), 0, query);
     await expect(write("twice", 10)).rejects.toMatchObject({ code: "INVALID_DATA" });

@@ -1,5 +1,8 @@
 /** Reads and writes files by each route, under one signature. */
 
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { type DataFrame, SqlSession } from "volley/sql";
 import {
@@ -67,7 +70,18 @@ export async function startRoutes(vc: VolleyContext) {
   async function runStream(source: Source<unknown>, sink: Sink<unknown>, hop?: Hop): Promise<void> {
     const stream = (hop?.steps ?? []).reduce((rows, name) => STREAM_STEPS[name]!(rows, vc), readStream(vc, source));
     const badRecordSink = hop?.hasBadRecordSink ? memorySink<BadStreamRecord>() : undefined;
-    await (await stream.writeStream({ sink, badRecordSink, trigger: { availableNow: true } })).awaitTermination();
+    const checkpointLocation = await mkdtemp(join(tmpdir(), "route-"));
+    try {
+      const query = await stream.writeStream({
+        sink,
+        badRecordSink,
+        checkpointLocation,
+        trigger: { availableNow: true },
+      });
+      await query.awaitTermination();
+    } finally {
+      await rm(checkpointLocation, { recursive: true });
+    }
     const bad = badRecordSink?.batches.flatMap(({ rows }) => rows)[0];
     if (bad !== undefined) throw new VolleyError("INVALID_DATA", bad.error);
   }

@@ -66,7 +66,7 @@ it("a small batch of a stream with state is one file, unless the user has chosen
   const input = newDirectory();
   const ids = Array.from({ length: 100 }, (_, id) => String(id));
   writeFileSync(join(input, "ids.txt"), [...ids, ...ids].join("\n"));
-  const parquetSink = (path: string) => fileSink(path, { format: "parquet" });
+  const parquetSink = (path: string) => fileSink(path, { format: "parquet", changelog: true });
   for (const [sinkAt, numPartitions] of [[parquetSink], [deltaSink], [parquetSink, 3]] as const) {
     const output = join(newDirectory(), "output");
     const query = await readStream(vc, fileSource(input))

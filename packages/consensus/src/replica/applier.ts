@@ -1,7 +1,10 @@
+import { conditionError } from "@volley/engine/lib/warning-codes.js";
 import type { Entry, Snapshot } from "../core/consensus-node.js";
 import type { Client } from "./client.js";
+import { codeOf } from "./code-versions.js";
 import { decode, decodeUserValue } from "./codec.js";
 import type { Settings } from "./settings.js";
+import { hashState, type StateHash } from "./state-hash.js";
 import { type Founding, type SessionCommand, SessionStateMachine, type VersionEntry } from "./state-machine.js";
 import type { ReplicaEvent, Watchers } from "./watchers.js";
 
@@ -14,11 +17,18 @@ export class Applier {
   readonly #machine: SessionStateMachine;
   readonly #client: Client;
   readonly #watchers: Watchers<ReplicaEvent<unknown, unknown>>;
+  #lastHash: StateHash | undefined;
   #appliedIndex = 0;
   #lastSnapshot = { index: 0, bytes: 0 };
   #bytesSinceSnapshot = 0;
 
-  constructor(settings: Settings, client: Client, watchers: Watchers<ReplicaEvent<unknown, unknown>>) {
+  constructor(
+    settings: Settings,
+    client: Client,
+    watchers: Watchers<ReplicaEvent<unknown, unknown>>,
+    stored: StateHash | undefined,
+  ) {
+    this.#lastHash = stored;
     this.#settings = settings;
     this.#machine = new SessionStateMachine(settings.stateMachine);
     this.#client = client;
@@ -48,6 +58,7 @@ export class Applier {
     for (const { index, data } of committed) {
       if (data !== undefined) this.#applyEntry(index, data);
       this.#appliedIndex = index;
+      if (index === this.#lastHash?.index) this.#requireSameState(this.#lastHash);
     }
     this.#client.handleApplied(this.#appliedIndex);
   }
@@ -60,6 +71,29 @@ export class Applier {
     const snapshot = { index: this.#appliedIndex, data: this.#machine.snapshot() };
     this.#recordSnapshot(snapshot);
     return snapshot;
+  }
+
+  /** The size of the last snapshot and of the commands since, which the state rarely exceeds. */
+  get bytes(): number {
+    return this.#lastSnapshot.bytes + this.#bytesSinceSnapshot;
+  }
+
+  /** Returns a hash of the state, unless the last one is of this entry or of a later one. */
+  hashIfNewer(): StateHash | undefined {
+    const index = this.#appliedIndex;
+    if (index <= (this.#lastHash?.index ?? 0)) return undefined;
+    this.#lastHash = { index, code: codeOf(this.#settings.stateMachine), hash: hashState(this.state) };
+    return this.#lastHash;
+  }
+
+  #requireSameState({ index, code, hash }: StateHash): void {
+    if (code === codeOf(this.#settings.stateMachine) || hash === hashState(this.state)) return;
+    throw conditionError(
+      "REPLICA_STATE_DIFFERS",
+      `the code of replica "${this.#settings.id}" reaches another state after entry ${index} than the code that wrote its log. ` +
+        "Its data is intact. Give the state machine a higher version, and keep the old rules for the commands of older " +
+        "versions, which apply(state, command, version) can tell by its third argument",
+    );
   }
 
   #applyEntry(index: number, data: Uint8Array): void {

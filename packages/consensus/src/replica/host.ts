@@ -26,6 +26,10 @@ import type { LeaderReply, LeaderRequest, PeerMessage } from "./transport/messag
 import { Transport } from "./transport/transport.js";
 import { type ReplicaEvent, Watchers } from "./watchers.js";
 
+/** Hashing blocks the replica, so a larger state is hashed only when the replica closes. */
+const HASHED_BYTES_MAX = 4 << 20;
+const HASH_INTERVAL_MS = 10_000;
+
 type Batch = Ready<Addressed, unknown, Snapshot>;
 
 /**
@@ -50,6 +54,7 @@ export class Host {
   #stopping: { readonly failure: Error | undefined } | undefined;
   #ticker: NodeJS.Timeout | undefined;
   #loop: Promise<void> | undefined;
+  #hashedAtMs = performance.now();
   #known: { readonly leader: NodeId | undefined; readonly term: number } = { leader: undefined, term: 0 };
 
   private constructor(settings: Settings, { storage, stored, incarnation, founders, writer }: Recovered) {
@@ -79,7 +84,7 @@ export class Host {
     };
     this.#administrator = node instanceof RaftNode ? new Administrator(node, this.#reply, code) : undefined;
     this.client = new Client(id, incarnation, this.#requests, this.#submit);
-    this.applier = new Applier(settings, this.client, this.watchers);
+    this.applier = new Applier(settings, this.client, this.watchers, storage.stateHash);
     this.applier.apply(stored.snapshot, []);
     this.stopped = new Promise((resolve) => {
       this.#resolveStopped = resolve;
@@ -160,6 +165,8 @@ export class Host {
         await this.#storage.save(ready);
         if (this.#stopping === undefined) this.#sendAndApply(ready);
         this.node.advance();
+        if (performance.now() - this.#hashedAtMs > HASH_INTERVAL_MS && this.applier.bytes <= HASHED_BYTES_MAX)
+          this.#saveStateHash().catch((error: unknown) => this.#fail(error));
       }
     } catch (error) {
       this.#fail(error);
@@ -275,12 +282,21 @@ export class Host {
   async #release(): Promise<Error | undefined> {
     try {
       await Promise.all([this.#loop, this.#transport.close()]);
-      if (this.#stopping?.failure === undefined) await this.#saveCommitIndex();
+      if (this.#stopping?.failure === undefined) {
+        await this.#saveCommitIndex();
+        await this.#saveStateHash();
+      }
       return this.#stopping?.failure;
     } finally {
       this.watchers.end(this.#stopping?.failure);
       await this.#storage.close();
     }
+  }
+
+  async #saveStateHash(): Promise<void> {
+    this.#hashedAtMs = performance.now();
+    const hash = this.applier.hashIfNewer();
+    if (hash !== undefined) await this.#storage.saveStateHash(hash);
   }
 
   /** A tick makes the node store its commit index, so that the next start recovers everything that was applied. */

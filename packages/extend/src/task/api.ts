@@ -34,7 +34,7 @@ export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/peers/require-peer.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
-export { localPathOf, readFile, readFileRange, readObject, writeObject } from "./files.js";
+export { localPathOf, readFile, readFileLines, readFileRange, readObject, writeObject } from "./files.js";
 export { addTaskMetrics, deferTermination, replaceThread, rowMapper } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
 export { discardAccumulatorUpdates } from "./preview.js";

@@ -100,21 +100,26 @@ function track(tracker: Tracker, bytes: Uint8Array, position: number): void {
  * Moves the boundaries of splits to the starts of records. The splits of a file must be consecutive and in order. A
  * split in which no record begins is merged into the one before it.
  */
-export function alignSplits<S extends ByteRange>(splits: readonly S[], scanOf: (split: S) => QuoteScan): S[] {
+export function alignSplits<S extends ByteRange>(
+  splits: readonly S[],
+  scanOf: (split: S) => QuoteScan,
+  firstByteOf: (split: S) => number = () => 0,
+): S[] {
   const aligned: S[] = [];
   let state: QuoteState = "afterLineFeed";
   for (const split of splits) {
-    if (split.start === 0) state = "afterLineFeed";
+    const isFirst = split.start === firstByteOf(split);
+    if (isFirst) state = "afterLineFeed";
     // A split has no scan if it is a whole file or lies within the byte order mark.
     const result: ScanResult | undefined = scanOf(split)[state];
     state = result?.endState ?? state;
     const end = split.start + split.length;
-    const start = split.start === 0 ? 0 : (result?.recordStart ?? end);
-    if (split.start > 0) {
+    const start = isFirst ? split.start : (result?.recordStart ?? end);
+    if (!isFirst) {
       const before = aligned.pop() as S;
       aligned.push({ ...before, length: start - before.start });
     }
-    if (start < end || split.start === 0) aligned.push({ ...split, start, length: end - start });
+    if (start < end || isFirst) aligned.push({ ...split, start, length: end - start });
   }
   return aligned;
 }

@@ -7,6 +7,8 @@ import { countedChunks } from "@volley/engine/runtime/files/counted-chunks.js";
 import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/files/stored-files.js";
 import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 import type { FileSplit, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import { readLines } from "@volley/engine/runtime/text/text-lines.js";
+import type { FileRange } from "./csv-boundaries.js";
 import { toUtf8 } from "./to-utf8.js";
 
 /** The options of `readFile`. */
@@ -102,6 +104,19 @@ export function writeObject(directory: DirectoryHandle, name: string, bytes: Uin
   const io = taskIo("writeObject");
   assert(io.writeObject !== undefined, "the host stores objects");
   io.writeObject(directory, name, bytes);
+}
+
+/** @internal Reads the lines of a range from `splitFiles`, as `textFile` does. */
+export function* readFileLines({ file, start, length }: FileRange): Generator<string> {
+  // A split owns the lines that begin after its first byte, so the first one starts at the line break before it.
+  const shift = start > 0 && start === file.firstByte ? 1 : 0;
+  // A split at offset 0 also owns the line there.
+  let skipsLine = start === 1 && shift === 1;
+  const split = { ...splitOf(file, start - shift, length + shift), codec: file.codec };
+  for (const lines of readLines(taskIo("readFileLines"), [split])) {
+    yield* skipsLine ? lines.slice(1) : lines;
+    skipsLine &&= lines.length === 0;
+  }
 }
 
 function splitOf(file: InputFile, start: number, length: number): FileSplit {

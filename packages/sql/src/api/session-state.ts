@@ -10,6 +10,7 @@ import type { FunctionDefinition } from "../execution/user-function.js";
 import type { Action, SessionSettings } from "../sources/table.js";
 import { invalidArgument } from "./arguments.js";
 import type { NamedTable, TableNames } from "./table-names.js";
+import { Views } from "./views.js";
 
 /** Without a limit, the description of nested queries could grow exponentially. */
 const SUBQUERY_LENGTH_MAX = 200;
@@ -32,8 +33,7 @@ export class SessionState {
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
   readonly tables: TableNames;
-  /** By name in lower case. */
-  readonly views = new Map<string, QueryNode>();
+  readonly views = new Views();
   /** By name in lower case. */
   readonly functions = new Map<string, FunctionDefinition>();
   /** Whether `partitionOverwriteMode` is "dynamic". A write reads it when it is called. */

@@ -1,4 +1,4 @@
-/** The static side of a join with a stream. Its rows are stored once, and again when its files or its Delta table change. */
+/** The static side of a join with a stream. Its rows are stored again when its input changes, or for each batch if they can vary. */
 
 import { type RDD, VolleyError } from "volley";
 import { fileSystem } from "volley/extend";
@@ -6,7 +6,8 @@ import { latestDeltaOffset } from "volley/formats";
 import type { InputListing } from "volley/internal";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
-import type { Frame } from "../frame/node.js";
+import { hasTrait } from "../expression/facts.js";
+import { allFacts, type Frame } from "../frame/node.js";
 import type { Action, Table } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
 import { containsVariant } from "../types/exchange-encoding.js";
@@ -29,10 +30,11 @@ export class StaticTable {
 
   readonly #node: QueryNode;
   readonly #columns: readonly TableColumn[];
-  readonly #listings: readonly InputListing[];
+  /** Undefined if the listings cannot tell whether the rows have changed. */
+  readonly #listings: readonly InputListing[] | undefined;
   #stored: { readonly version: string; readonly pieces: RDD<Piece> } | undefined;
 
-  private constructor(node: QueryNode, columns: readonly TableColumn[], listings: readonly InputListing[]) {
+  private constructor(node: QueryNode, columns: readonly TableColumn[], listings: readonly InputListing[] | undefined) {
     this.#node = node;
     this.#columns = columns;
     this.#listings = listings;
@@ -43,7 +45,11 @@ export class StaticTable {
     const builder = BoundQuery.builderFor(ofStream.action);
     const query = await BoundQuery.ofFrame(builder, await builder.resolve(node));
     const table = placeholderTable(await query.tableColumns());
-    StaticTable.#placeholderToTable.set(table, new StaticTable(node, table.columns, query.listings()));
+    const varies = hasTrait(allFacts(query.frame), "clock") || (await query.mayVary());
+    StaticTable.#placeholderToTable.set(
+      table,
+      new StaticTable(node, table.columns, varies ? undefined : query.listings()),
+    );
     return ofStream.storedFrame({ table, columns: query.frame.columns });
   }
 
@@ -54,6 +60,7 @@ export class StaticTable {
 
   /** Returns the current rows. */
   async pieces(call: Pick<Action, "context" | "site">, perform: Perform): Promise<RDD<Piece>> {
+    if (this.#listings === undefined) return perform((action) => this.#load(action));
     // The version is read first, so that a change during the load is noticed by the next batch.
     const version = JSON.stringify(await Promise.all(this.#listings.map((listing) => versionOf(listing, call))));
     if (this.#stored?.version !== version)

@@ -20,7 +20,7 @@ import type { StorageDirectory } from "volley/extend";
 import { claimDirectory, type DirectoryClaim, lastEntry } from "volley/internal";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { damaged, encodeRecord, readRecord } from "./checksum.js";
-import { describePart, findChanges, type PartChanges, type PartIdentity } from "./match-parts.js";
+import { describePart, findChanges, findSwapped, type PartChanges, type PartIdentity } from "./match-parts.js";
 import type { StoredCommit, StoredPlan } from "./record-layout.js";
 import { oldestRetained, removeOldEntries } from "./retention.js";
 
@@ -227,6 +227,14 @@ function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape, al
   const { numPartitions } = stored;
   const sources = changesOf("sources", "the sources");
   const operators = changesOf("operators", "the stateful operators");
+  const swapped = findSwapped(stored.operators, operators);
+  if (swapped !== undefined) {
+    throw new VolleyError(
+      "CHECKPOINT_MISMATCH",
+      `the query has more than one ${describePart(swapped)}, in another order than in the checkpoint ${path}, so they would ` +
+        'swap their state. Call .name("...") on each, and each keeps the state that its code has computed',
+    );
+  }
   if (!allowed.includes("numPartitions") && numPartitions !== (shape.numPartitions ?? numPartitions)) {
     const advice = 'To repartition the state, give writeStream the option allowChanges: ["numPartitions"]';
     throw mismatch(path, "numPartitions", numPartitions, shape.numPartitions, advice);

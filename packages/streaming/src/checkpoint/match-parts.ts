@@ -8,6 +8,8 @@ export interface PartIdentity {
   readonly locations: readonly string[];
   /** The name that the user gave it. */
   readonly name?: string | undefined;
+  /** A hash of an operator's code. Older checkpoints lack it. */
+  readonly fingerprint?: string | undefined;
   /** A part that a restart has removed keeps its place in the checkpoint, so that the others keep theirs. */
   readonly isRemoved?: boolean;
 }
@@ -21,6 +23,8 @@ function matchParts(stored: readonly PartIdentity[], current: readonly PartIdent
   const order = stored.map(() => -1);
   const rules: ((a: PartIdentity, b: PartIdentity) => boolean)[] = [
     (a, b) => a.name !== undefined && a.name === b.name,
+    // Naming like operators declares that their state follows their code.
+    (a, b) => mayBeSame(a, b) && b.name !== undefined && hasSameCode(a, b),
     (a, b) => mayBeSame(a, b) && String(a.locations) === String(b.locations),
     mayBeSame,
   ];
@@ -79,6 +83,19 @@ export function liveIds(parts: readonly PartIdentity[]): number[] {
 export function findAmbiguous(parts: readonly PartIdentity[]): PartIdentity | undefined {
   const live = parts.filter(({ isRemoved }) => !isRemoved);
   return live.find((a) => live.some((b) => a !== b && a.name === b.name && describePart(a) === describePart(b)));
+}
+
+/** Returns an operator that would get the state of a like one, because it has moved to the place of that one. */
+export function findSwapped(stored: readonly PartIdentity[], { parts }: PartChanges): PartIdentity | undefined {
+  const changed = stored.flatMap((old, id) => {
+    const part = parts[id] as PartIdentity;
+    return part.isRemoved || old.name !== undefined || hasSameCode(old, part) ? [] : { old, part };
+  });
+  return changed.find(({ part }) => changed.some(({ old }) => mayBeSame(old, part) && hasSameCode(old, part)))?.part;
+}
+
+function hasSameCode(a: PartIdentity, b: PartIdentity): boolean {
+  return a.fingerprint !== undefined && a.fingerprint === b.fingerprint;
 }
 
 export function describePart({ kind, locations, name }: PartIdentity): string {

@@ -99,6 +99,7 @@ export function kafkaSink<
   let failures = 0;
   const sink: Sink<KafkaMessage<unknown, unknown>> & AttachableSink = {
     storesExactValues: true,
+    unkeyed: { name: "kafkaSink", isChangelog: true },
     [DESTINATION]: `kafka ${transactionalId} ${topic}`,
     async addBatch(given, batchId, query) {
       const { context } = given;

@@ -106,6 +106,7 @@ class KafkaSource extends BuiltInSource<unknown> {
   readonly kind = "kafkaSource";
   override readonly locations: readonly string[];
   override readonly hasOrderedPartitions = true;
+  override readonly startsOver: boolean;
   override readonly badRecords: BadRecordsOption | undefined;
   /** What the first connection has found out, so that the reader does not wait for the same hung broker. */
   #hints: BrokerHints | undefined;
@@ -137,6 +138,7 @@ class KafkaSource extends BuiltInSource<unknown> {
     const key = parseFormat(options.key, "kafkaSource: key", "source");
     const value = parseFormat(options.value, "kafkaSource: value", "source");
     this.locations = parseList(subscribe, "kafkaSource: subscribe");
+    this.startsOver = ![undefined, "latest", "committed"].includes(startingOffsets as string);
     this.badRecords = (key ?? value) && badRecords;
     this.#settings = {
       cluster,
@@ -165,6 +167,10 @@ class KafkaSource extends BuiltInSource<unknown> {
       this.#hints = client.hints;
       client.close();
     }
+  }
+
+  override countPartitions(initialOffset: Offset): number {
+    return Object.values((initialOffset as Position).offsets).flat().length;
   }
 
   open(query: ReaderContext): SourceReader<unknown> {

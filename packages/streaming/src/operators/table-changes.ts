@@ -9,10 +9,11 @@ import { isRecord } from "volley/schema";
 export type TableRow = [key: unknown, value: unknown, rank?: number];
 
 type Pairs = RDD<[unknown, unknown]>;
+type OnRepeat = (value: unknown, other: unknown) => void;
 type Version = [partition: number, index: number, value: unknown, rank: number | undefined];
 
 /** Returns the last value of each key, in the order of the partitions and of their rows. Null deletes the key. */
-export function lastValues(rows: Pairs, partitioner: Partitioner, onRepeat?: () => void): Pairs {
+export function lastValues(rows: Pairs, partitioner: Partitioner, onRepeat?: OnRepeat): Pairs {
   const versions = rows.mapPartitionsWithIndex(numberVersions);
   return versions.reduceByKey(later.bind(undefined, onRepeat), partitioner).mapValues((version) => version[2]) as Pairs;
 }
@@ -64,8 +65,8 @@ function* numberVersions(partition: number, rows: Iterable<TableRow>): Generator
   }
 }
 
-function later(onRepeat: (() => void) | undefined, a: Version, b: Version): Version {
-  onRepeat?.();
+function later(onRepeat: OnRepeat | undefined, a: Version, b: Version): Version {
+  onRepeat?.(a[2], b[2]);
   return compare(a, b) > 0 ? a : b;
 }
 

@@ -33,6 +33,7 @@ import type { SourceReader } from "../sources/source.js";
 import { type Meter, Meters, report } from "../state/meters.js";
 import { StateStore } from "../state/state-store.js";
 import { TypeCheck } from "../state/state-types.js";
+import { EventTimeCheck } from "./event-time-check.js";
 import { joinPieces } from "./join-pieces.js";
 import { LoadedTable } from "./loaded-table.js";
 import type { RowCounts } from "./progress.js";
@@ -50,9 +51,6 @@ import {
 } from "./stream-plan.js";
 import { partitionNames, sourcesOf } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
-
-/** The years 2001 to 2286 in seconds, which as milliseconds are a few months of 1970. */
-const UNIX_SECONDS = { from: 1e9, until: 1e10 } as const;
 
 export interface BatchRunnerParts {
   readonly context: VolleyContext;
@@ -94,6 +92,7 @@ interface RunningBatch {
 }
 
 export class BatchRunner {
+  readonly eventTimes: EventTimeCheck;
   readonly #parts: BatchRunnerParts;
   readonly #stores: readonly StateStore[];
   readonly #typeChecks: TypeCheck[] = [];
@@ -105,13 +104,13 @@ export class BatchRunner {
   readonly #comparedJoins = new Set<CallSite>();
   readonly #orderedNodes: ReadonlySet<StreamNode>;
   readonly #nodesOfTables: ReadonlySet<StreamNode>;
-  #hasWarnedOfSeconds = false;
   #lastRun = { batchId: -1, repeats: 0 };
 
   constructor(parts: BatchRunnerParts) {
     const { context, stream, checkpoint, signal, warn } = parts;
     const { operators, numPartitions } = checkpoint.metadata;
     this.#parts = parts;
+    this.eventTimes = new EventTimeCheck(stream.watermarks, warn);
     this.#orderedNodes = nodesWhoseOrderMatters(stream.nodes);
     this.#nodesOfTables = new Set(stream.nodes.filter((node) => "tableInput" in node).flatMap(parentsFirst));
     this.#operatorIds = liveIds(operators);
@@ -176,7 +175,9 @@ export class BatchRunner {
     const output =
       last.kind === "stateful" && this.#cached.includes(rows) ? rows : await this.#materialize(rows.map(identity));
 
-    this.#warnOfSeconds(meters);
+    const nullRows = stream.watermarks.map((_, index) => meters.sum(`nullRows ${index}`));
+    for (const [index, count] of nullRows.entries())
+      this.eventTimes.check(index, meters.max(`eventTime ${index}`), count);
     this.#warnOfOldListings(rdds);
     this.#warnOfKeyTypes();
     const badRecords = this.#badRecordsOf(running);
@@ -200,7 +201,7 @@ export class BatchRunner {
         numBadRecords: badRecords.reduce((sum, { count }) => sum + count, 0),
         numRowsDroppedByWatermark,
         numFutureRows: meters.sum("futureRows"),
-        numRowsWithoutEventTime: meters.sum("nullRows"),
+        numRowsWithoutEventTime: nullRows.reduce((sum, count) => sum + count, 0),
       },
     };
   }
@@ -258,7 +259,7 @@ export class BatchRunner {
         const reportTimes = reportEventTimes.bind(undefined, {
           largest: meters.create(`eventTime ${stream.watermarks.indexOf(node)}`),
           futureRows: meters.create("futureRows"),
-          nullRows: meters.create("nullRows"),
+          nullRows: meters.create(`nullRows ${stream.watermarks.indexOf(node)}`),
         });
         return node.assign(parents[0]!, { latestMs: plan.clockMs + node.maxAheadMs, report: reportTimes }, batch);
       }
@@ -304,20 +305,6 @@ export class BatchRunner {
         "TYPES_DIFFER",
         `compares keys of the type ${left[0]} with keys of the type ${right[0]} in ${site}, and those never match. ` +
           "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint",
-      );
-    }
-  }
-
-  #warnOfSeconds(meters: Meters): void {
-    const { stream, warn } = this.#parts;
-    for (const [index, { site }] of stream.watermarks.entries()) {
-      const time = meters.max(`eventTime ${index}`);
-      if (this.#hasWarnedOfSeconds || time < UNIX_SECONDS.from || time >= UNIX_SECONDS.until) continue;
-      this.#hasWarnedOfSeconds = true;
-      warn(
-        "EVENT_TIME_IMPLAUSIBLE",
-        `got the event time ${time} from ${site}, which is in 1970 and looks like seconds. Windows and joins would ` +
-          "then cover a thousand times their duration. Event times are milliseconds, so multiply seconds by 1000",
       );
     }
   }
@@ -469,13 +456,27 @@ export class BatchRunner {
     const { settings, checkpoint, warn } = this.#parts;
     if (settings.allowChanges.includes("stateType")) return;
     this.#typeChecks[index] ??= new TypeCheck(stored);
-    const { conflict, newFields } = this.#typeChecks[index].compare(seen);
+    const { keyConflict, notANumber, conflict, newFields } = this.#typeChecks[index].compare(seen);
     const subject = `the state of ${describePart(checkpoint.metadata.operators[this.#operatorIds[index]!]!)} in ${checkpoint.directory.path}`;
+    if (keyConflict !== undefined) {
+      warn(
+        "STATE_INCOMPATIBLE",
+        `has found that ${subject} ${keyConflict}. Keys of different types never match, so each would start again. ` +
+          'Convert the keys to the stored type. If they are meant to be other keys, pass allowChanges: ["stateType"]',
+      );
+    }
+    if (notANumber !== undefined) {
+      warn(
+        "STATE_INCOMPATIBLE",
+        `computes NaN for ${notANumber}, where ${subject} has no number. Make your functions handle the older values, ` +
+          'as in (total.sum ?? 0). To store NaN, pass allowChanges: ["stateType"]',
+      );
+    }
     if (conflict !== undefined) {
       warn(
         "STATE_TYPE_CHANGED",
-        `has found that ${subject} ${conflict}. Keys of different types never match, and your functions must handle ` +
-          'both types of values. If they do, silence this warning with allowChanges: ["stateType"]',
+        `has found that ${subject} ${conflict}. Your functions must handle both types of values. If they do, silence ` +
+          'this warning with allowChanges: ["stateType"]',
       );
     }
     if (newFields.length > 0)

@@ -1,5 +1,6 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
+import { isDeepStrictEqual } from "node:util";
 import { HashPartitioner, type RDD, StorageLevel } from "volley";
 import { mapBatches, userFunctionError } from "volley/extend";
 import { isConditionError, loadScope, type Warn, warnOnce } from "volley/internal";
@@ -74,7 +75,7 @@ export class LoadedTable {
   }
 
   async #load(loaded: AbortSignal): Promise<void> {
-    const { load, key, site } = this.#loader;
+    const { load, key, site, refreshMs, keepsLast } = this.#loader;
     const { numPartitions, signal, warn } = this.#query;
     let result: Awaited<ReturnType<typeof load>>;
     try {
@@ -83,9 +84,14 @@ export class LoadedTable {
       throw userFunctionError("tableOf", error);
     }
     const rows = await returnedRdd(result, "the function given to tableOf");
+    if (this.#current?.rows === rows && Number.isFinite(refreshMs))
+      warn(
+        "STREAM_TABLE_NOT_REFRESHED",
+        `got the same RDD again from ${site}, which cannot have new files. Create the RDD inside the function, or remove the option refresh`,
+      );
     const pages = site.attribute(() => {
       const pairs = this.keys.watch(rows.keyBy(key as never) as RDD<[unknown, unknown]>);
-      const values = lastValues(pairs, new HashPartitioner(numPartitions), warnOfRepeatedKey);
+      const values = lastValues(pairs, new HashPartitioner(numPartitions), keepsLast ? undefined : requireEqualRows);
       const entries = values.map((pair) => createEntry(hashOf(pair[0]), pair[0], pair[1]));
       return toSegment(entries, numPartitions).persist(StorageLevel.MEMORY_AND_DISK);
     });
@@ -96,20 +102,17 @@ export class LoadedTable {
       await pages.unpersist();
       throw error;
     }
-    if (old?.rows === rows && Number.isFinite(this.#loader.refreshMs))
-      warn(
-        "STREAM_TABLE_INCOMPLETE",
-        `got the same RDD again from ${site}, which cannot have new files. Create the RDD inside the function`,
-      );
     if (this.#current.isEmpty && old?.isEmpty !== true)
       warn("STREAM_STARTS_EMPTY", `got no rows from ${site}, so nothing matches that table`);
     await old?.pages.unpersist();
   }
 }
 
-function warnOfRepeatedKey(): void {
+function requireEqualRows(a: unknown, b: unknown): void {
+  if (isDeepStrictEqual(a, b)) return;
   warnOnce(
-    "STREAM_TABLE_INCOMPLETE",
-    "several rows of a table from tableOf have the same key, so only the last of them is joined",
+    "STREAM_TABLE_KEY_REPEATED",
+    "different rows of a table from tableOf have the same key, but a join takes only one of them. Choose a key that is " +
+      'unique, or give tableOf the option keep: "last"',
   );
 }

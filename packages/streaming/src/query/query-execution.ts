@@ -21,7 +21,7 @@ import { retryStep } from "./retry-step.js";
 import { SourcePoller } from "./source-poller.js";
 import { roleOfSink, type StreamPlan } from "./stream-plan.js";
 import { type StepObserver, watchStep } from "./watch-step.js";
-import { mixedSources, partitionNames, sourcesOf, tableJoinsOf, watermarkFlow } from "./watermarks.js";
+import { dropsLateRows, mixedSources, partitionNames, sourcesOf, tableJoinsOf, watermarkFlow } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
 
 export interface ExecutionParts extends StepObserver {
@@ -103,6 +103,11 @@ export class QueryExecution {
     return this.#openPlan?.batchId;
   }
 
+  /** Whether stopping at once would leave rows behind that a source cannot deliver again. */
+  get needsDrain(): boolean {
+    return !this.#isDraining && this.#readers.some((reader) => reader.holdsRows);
+  }
+
   /** Makes `run` resolve once the rows that were already read are committed. */
   drain(): void {
     this.#isDraining = true;
@@ -118,8 +123,11 @@ export class QueryExecution {
   /** Resolves when the sources are exhausted. Rejects if the query fails or is stopped. */
   async run(recovered: QueryEvent): Promise<void> {
     this.#openReaders();
-    this.#warnOfMixedPartitions();
-    if (recovered.kind === "recovered") this.#warnOfPartialTables(recovered.commit);
+    if (recovered.kind === "recovered") {
+      this.#warnOfMixedPartitions(recovered.commit === undefined && recovered.open === undefined);
+      this.#warnOfPartialTables(recovered.commit);
+      this.#runner.eventTimes.resume(recovered.commit?.inputs ?? []);
+    }
     this.#isSeen = recovered.kind === "recovered" && recovered.open !== undefined && !recovered.replans;
     if (this.#isDraining) this.drain();
     for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
@@ -179,7 +187,7 @@ export class QueryExecution {
       for (const index of sourcesOf(stream, parents[1]!)) {
         if (sameOffset(commit.end[index], layout.initialOffsets[index])) continue;
         warn(
-          "STREAM_TABLE_INCOMPLETE",
+          "STREAM_TABLE_STARTS_LATE",
           `starts the table of ${site} empty, but continues its ${this.#describeSource(index)}, so the table lacks the ` +
             'keys that were read before. To read them again, give that source a new name, with allowChanges: ["sources"]',
         );
@@ -204,11 +212,14 @@ export class QueryExecution {
     }
   }
 
-  #warnOfMixedPartitions(): void {
-    const { stream, warn } = this.#parts;
+  /** A query that has run before is only warned, because it must be able to continue. */
+  #warnOfMixedPartitions(isNew: boolean): void {
+    const { stream, settings, layout, warn } = this.#parts;
+    const dropsRows = settings.outputMode !== "complete" && stream.stateful.some(dropsLateRows);
     for (const index of mixedSources(stream)) {
+      const hasSeveral = stream.sources[index]!.source.countPartitions(layout.initialOffsets[index]) > 1;
       warn(
-        "LATE_ROWS_DROPPED",
+        isNew && dropsRows && hasSeveral ? "WATERMARK_MIXES_PARTITIONS" : "LATE_ROWS_DROPPED",
         `has no watermark per partition for its ${this.#describeSource(index)}, so it will drop ` +
           "the records of a partition that is behind the others as late. Also call withWatermark on that source's " +
           "stream before any transform, stateful operator or union with another kind of source",

@@ -17,6 +17,8 @@ interface NodeBase {
   readonly delayMs: number | undefined;
   /** Whether the timestamps in the rows of its parent may be ISO 8601 text instead of Dates. */
   readonly takesTimesAsText?: boolean;
+  /** The user's functions that select its rows or their keys. */
+  readonly functions?: readonly unknown[];
 }
 
 export interface SourceNode extends NodeBase {
@@ -74,6 +76,7 @@ export interface TableLoader {
   readonly load: () => RddLike<unknown> | PromiseLike<RddLike<unknown>>;
   readonly key: RowFunction;
   readonly refreshMs: number;
+  readonly keepsLast: boolean;
   readonly site: CallSite;
 }
 

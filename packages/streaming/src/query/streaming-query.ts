@@ -3,11 +3,13 @@
 import { randomUUID } from "node:crypto";
 import { type VolleyContext, VolleyError } from "volley";
 import { CallSite, checkOptions, fileSystem, postEvent, runComputation, type StorageDirectory } from "volley/extend";
-import { type Warn, type WarningCode, withArgumentCheck } from "volley/internal";
+import { queryScope, type Warn, type WarningCode, withArgumentCheck } from "volley/internal";
 import { Checkpoint } from "../checkpoint/checkpoint.js";
+import { fingerprintOf } from "../checkpoint/fingerprint.js";
 import { describePart, findAmbiguous, liveIds, type PartIdentity } from "../checkpoint/match-parts.js";
 import { RecordLayout } from "../checkpoint/record-layout.js";
 import { invalidArgument, requireOneOf } from "../core/arguments.js";
+import type { BatchCommit } from "../core/log-records.js";
 import type { QueryEvent } from "../core/query-machine.js";
 import { ATTACH, type AttachableSink, CHECK } from "../sinks/sink.js";
 import { ONLY_BAD_RECORDS_MIN } from "../sources/bad-records.js";
@@ -15,6 +17,7 @@ import type { BatchResult } from "./batch-runner.js";
 import { markHandled, markUnhandled } from "./exit-code.js";
 import type { StreamingQueryProgress } from "./progress.js";
 import { QueryExecution, recover } from "./query-execution.js";
+import { refuseRepeatedRows } from "./repeated-rows.js";
 import { planStream, roleOfSink, type StreamNode, type StreamPlan, withExpandedFrames } from "./stream-plan.js";
 import { sourcesOf, tableJoinsOf, withOrderedWatermarks } from "./watermarks.js";
 import type { QuerySettings } from "./write-options.js";
@@ -44,7 +47,8 @@ export interface StreamingQuery extends AsyncDisposable {
   awaitTermination(): Promise<void>;
   /**
    * Cancels the running batch, and resolves when the query has released its state and its checkpoint. A restart repeats
-   * that batch. It never rejects, and does nothing if the query has ended.
+   * that batch. It never rejects, and does nothing if the query has ended. If an `iterableSource` holds rows, the query first
+   * gets five seconds to commit them, and its checkpoint keeps the rest for the next run.
    *
    * With `drain`, the query takes no new input, but first commits the running batch and the rows that an `iterableSource`
    * has read ahead. It then rejects if the query fails. A later `stop()` cancels the rest.
@@ -53,6 +57,8 @@ export interface StreamingQuery extends AsyncDisposable {
 }
 
 const RECENT_PROGRESS_MAX = 100;
+/** How long `stop()` lets the query commit the rows that it has taken from an iterable. */
+const STOP_DRAIN_MS = 5000;
 /** A query may run for months, so a warning about its rows is repeated, but not for every batch. */
 const WARNING_INTERVAL_MS = 3_600_000;
 
@@ -68,6 +74,7 @@ export function checkQuery(context: VolleyContext, output: StreamNode, settings:
   for (const { source } of stream.sources) source.check(context);
   for (const [index, sink] of sinksOf(settings).entries())
     sink[CHECK]?.(context, index === 0 ? roleOfSink(stream, settings) : {});
+  refuseRepeatedRows(stream, settings, (code, message) => postEvent(context, { kind: "warning", code, message }));
   return stream;
 }
 
@@ -101,6 +108,7 @@ export async function startQuery(
       ordered.watermarks.map((node) => sourcesOf(ordered, node)),
     );
     const { isSeen, ...found } = await recover({ checkpoint, layout });
+    requireSameWindows(ordered, settings, found.commit, directory.path);
     // A batch that is skipped must have exactly the input that has failed.
     const recovered = { ...found, replans: !isSeen && settings.skipBatch !== found.open?.batchId };
     const { skipBatch = -1 } = settings;
@@ -112,12 +120,39 @@ export async function startQuery(
     throw error;
   }
   try {
-    for (const sink of sinksOf(settings)) sink[ATTACH]?.(query);
+    for (const sink of sinksOf(settings))
+      sink[ATTACH]?.({ awaitTermination: () => query.awaitTermination(), stop: () => query.cancel() });
   } catch (error) {
-    await query.stop();
+    await query.cancel();
     throw error;
   }
   return query;
+}
+
+/**
+ * Complete mode lacks the windows that another mode has closed, and another mode would emit those of complete mode again.
+ * A commit shows its mode: in complete mode, the state has no watermark although its batch had one.
+ */
+function requireSameWindows(
+  stream: StreamPlan,
+  { outputMode }: QuerySettings,
+  commit: BatchCommit | undefined,
+  path: string,
+): void {
+  for (const [index, { operator }] of stream.stateful.entries()) {
+    const state = commit?.states[index];
+    if (!operator.isAggregation || !operator.needsEventTime || !state || commit?.stateWatermarks[index] === null)
+      continue;
+    const wasComplete = state.watermark === null;
+    if (wasComplete === (outputMode === "complete")) continue;
+    const before = wasComplete ? 'outputMode "complete"' : 'outputMode "append" or "update"';
+    const effect = wasComplete ? "emit its closed windows again" : "delete the windows that have closed";
+    throw new VolleyError(
+      "CHECKPOINT_MISMATCH",
+      `the checkpoint ${path} has windows of ${before}, so outputMode "${outputMode}" would ${effect}. ` +
+        `Continue with ${before}, or use a new checkpointLocation and a new output`,
+    );
+  }
 }
 
 function openCheckpoint(
@@ -131,7 +166,12 @@ function openCheckpoint(
     locations,
     name,
   }));
-  const operators = stream.stateful.map(({ operator, name }) => ({ kind: operator.signature, locations: [], name }));
+  const operators = stream.stateful.map((node) => ({
+    kind: node.operator.signature,
+    locations: [],
+    name: node.name,
+    fingerprint: fingerprintOf(node),
+  }));
   const tableSources = tableJoinsOf(stream).flatMap(({ table }) => table);
   const initialOffset = (part: PartIdentity) => {
     const index = sources.indexOf(part);
@@ -171,6 +211,7 @@ class RunningQuery implements StreamingQuery {
   #failure: { readonly error: unknown } | undefined;
   #awaitingTermination = 0;
   readonly #hasLateRowSink: boolean;
+  readonly #hasCheckpoint: boolean;
   /** For each repeating warning, when it was last logged. */
   readonly #warnedAtMs = new Map<string, number>();
 
@@ -178,6 +219,7 @@ class RunningQuery implements StreamingQuery {
     this.id = parts.checkpoint.metadata.queryId;
     this.name = parts.settings.queryName;
     this.#hasLateRowSink = parts.settings.lateRowSink !== undefined;
+    this.#hasCheckpoint = parts.settings.checkpointLocation !== undefined;
     this.#context = parts.context;
     const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
     const warn: Warn = (code, message) => this.#warn(code, message);
@@ -207,7 +249,7 @@ class RunningQuery implements StreamingQuery {
       onLongStep,
       warn,
     });
-    this.#ended = this.#run(parts);
+    this.#ended = queryScope.run({}, () => this.#run(parts));
   }
 
   get isActive(): boolean {
@@ -249,6 +291,26 @@ class RunningQuery implements StreamingQuery {
       this.#execution.drain();
       return this.#context.getJobTags().has(this.#jobTag) ? undefined : this.awaitTermination();
     }
+    if (this.#execution.needsDrain && this.#isActive && !this.#context.getJobTags().has(this.#jobTag)) {
+      this.#execution.drain();
+      const timer = setTimeout(() => this.#abandonDrain(), STOP_DRAIN_MS);
+      await this.#ended;
+      clearTimeout(timer);
+    }
+    return this.cancel();
+  }
+
+  #abandonDrain(): void {
+    if (!this.#hasCheckpoint)
+      this.#warn(
+        "STREAM_OUTPUT_NEEDS_REVIEW",
+        "stops before its sink has all rows that it took from an iterable. To keep them, call stop({ drain: true }), or pass checkpointLocation",
+      );
+    void this.cancel();
+  }
+
+  /** Stops at once. */
+  async cancel(): Promise<void> {
     this.#stopping.abort(new VolleyError("CANCELLED", "the streaming query was stopped"));
     // A sink that stops its own query would otherwise wait for itself. Its batch finishes and is committed.
     if (!this.#isActive || this.#context.getJobTags().has(this.#jobTag)) return;
@@ -260,7 +322,7 @@ class RunningQuery implements StreamingQuery {
     return this.stop();
   }
 
-  async #run({ recovered, close, settings, checkpoint, site }: QueryParts): Promise<void> {
+  async #run({ recovered, close, checkpoint, site }: QueryParts): Promise<void> {
     const listener = { onApplicationEnd: () => this.#onContextStopped() };
     this.#context.addListener(listener);
     try {
@@ -277,9 +339,10 @@ class RunningQuery implements StreamingQuery {
           }),
       );
     } catch (error) {
-      const canRestart = settings.checkpointLocation !== undefined;
       if (!this.#stopping.signal.aborted)
-        this.#fail(canRestart ? withRecovery(error, checkpoint.directory.path, this.#execution.openBatchId) : error);
+        this.#fail(
+          this.#hasCheckpoint ? withRecovery(error, checkpoint.directory.path, this.#execution.openBatchId) : error,
+        );
     }
     this.#context.removeListener(listener);
     const releases = await Promise.allSettled(this.#execution.release());

@@ -6,7 +6,7 @@
  */
 
 import type { WatermarkFlow } from "../core/query-machine.js";
-import { parentsFirst, type StreamNode, type StreamPlan } from "./stream-plan.js";
+import { parentsFirst, type StatefulNode, type StreamNode, type StreamPlan } from "./stream-plan.js";
 
 /** The watermark of rows that no `withWatermark` precedes. It holds nothing back. */
 const NONE = Number.POSITIVE_INFINITY;
@@ -63,6 +63,11 @@ export function withOrderedWatermarks(stream: StreamPlan): StreamPlan {
   const keyOf = (node: StreamNode) => String(sourcesOf(stream, node).sort());
   const watermarks = stream.watermarks.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
   return { ...stream, watermarks };
+}
+
+/** Custom state drops late rows if its input has event time. `dropDuplicates` and the join with a table keep them. */
+export function dropsLateRows({ operator, parents }: StatefulNode): boolean {
+  return operator.needsEventTime || (!operator.passesRowsOn && parents.some(({ delayMs }) => delayMs !== undefined));
 }
 
 /** Returns the sources with ordered partitions whose rows get a watermark only after the partitions were mixed. */

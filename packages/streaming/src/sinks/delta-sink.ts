@@ -97,6 +97,7 @@ export function deltaSink<T = unknown>(
   const sink: Sink<T> & AttachableSink & { readonly acceptsTables: true } = {
     acceptsTables: true,
     storesExactValues: true,
+    unkeyed: key === undefined ? { name: METHOD, overwrites: "allTotals", isChangelog: false } : undefined,
     [DESTINATION]: destinationOfPath(path),
     [WRITES_RECORD_FILES]: true,
     [CHECK](_, role) {

@@ -10,9 +10,10 @@ import {
 import { fileSystem, type StorageDirectory } from "volley/extend";
 import { saveSettings, trialSave } from "volley/formats";
 import { formatRow } from "volley/internal";
-import { checkFileOptions, requirePath } from "../core/arguments.js";
+import { checkFileOptions, requireOneOf, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink, WRITES_RECORD_FILES } from "./sink.js";
+import { withWallClockText } from "./wall-clock-text.js";
 import { writeGoodRows } from "./write-good-rows.js";
 import { reportBatch } from "./written-batches.js";
 
@@ -22,6 +23,8 @@ type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 export type FileSinkOptions<T = unknown> = {
   /** A zod schema that validates the rows and gives all batches the same columns. */
   readonly schema?: { readonly _zod: { readonly input: T } } | undefined;
+  /** Allows totals in the output modes "update" and "complete", so that the directory has every version of each. */
+  readonly changelog?: boolean | undefined;
 } & (
   | ({ readonly format: "csv" } & WriterOptions<SaveCsvOptions>)
   | ({ readonly format: "parquet" } & WriterOptions<SaveParquetOptions>)
@@ -51,18 +54,33 @@ const SAVE_METHODS = {
  * On a local disk, a batch is saved under a hidden name and then renamed, so a `batch-` directory is always complete.
  * S3 cannot rename, so there a batch is complete once its `_SUCCESS` object exists.
  *
- * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`
+ * @throws INVALID_ARGUMENT from `writeStream`, if the format cannot store a field of `schema`, or for totals without `changelog`
  * @throws OUTPUT_EXISTS from the query, if the directory has the batches of another checkpoint, or batches that a
  *   restored checkpoint lacks
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
-export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOptions<T>): Sink<T> {
+export function fileSink<T = unknown>(
+  path: string | URL,
+  options?: FileSinkOptions<T> | { readonly format?: undefined; readonly changelog: boolean },
+): Sink<T> {
   requirePath(path, "fileSink: the directory");
   if (options !== undefined)
-    checkFileOptions("save", options, "fileSink", { without: ["mode", "signal", "singleFile"] });
-  const { format, ...writerOptions } = (options ?? {}) as Partial<FileSinkOptions> & SaveRecordsOptions;
+    checkFileOptions("save", options, "fileSink", {
+      without: ["mode", "signal", "singleFile"],
+      own: { changelog: undefined },
+    });
+  const {
+    format,
+    changelog = false,
+    ...writerOptions
+  } = (options ?? {}) as Partial<FileSinkOptions> & SaveRecordsOptions;
+  requireOneOf(changelog, "fileSink: changelog", [true, false]);
 
-  async function save(rdd: RDD<unknown>, target: string, mode?: SaveMode): Promise<void> {
+  // A schema validates the values as they are, and the other formats store the types.
+  const writesText = format !== "parquet" && format !== "arrow" && writerOptions.schema === undefined;
+
+  async function save(batch: RDD<unknown>, target: string, mode?: SaveMode): Promise<void> {
+    const rdd = writesText ? await withWallClockText(batch) : batch;
     if (format === undefined) return rdd.saveAsTextFile(target, { mode });
     // An empty batch gets no files. Without a schema they would have no columns, which other engines cannot read.
     const rows = (await rdd.isEmpty()) ? rdd.context.emptyRDD() : rdd;
@@ -71,6 +89,7 @@ export function fileSink<T = unknown>(path: string | URL, options?: FileSinkOpti
 
   const sink: Sink<T> & AttachableSink = {
     storesExactValues: true,
+    unkeyed: { name: "fileSink", isChangelog: changelog },
     [DESTINATION]: destinationOfPath(path),
     [WRITES_RECORD_FILES]: format !== undefined,
     [CHECK]() {

@@ -39,11 +39,22 @@ export interface SinkContext {
 export interface Sink<T> {
   /** @internal Whether it stores a bigint, or the text of a decimal or a time, in a column of the type that the RDD declares. */
   readonly storesExactValues?: boolean;
+  /** @internal Set by a built-in sink in which a row does not replace the earlier one with its key. */
+  readonly unkeyed?: UnkeyedSink | undefined;
   /**
    * Runs on the driver. The batch is committed when the returned promise resolves, and the query fails if it rejects.
    * `rdd` is cached until then, so several actions on it compute the batch only once.
    */
   addBatch(rdd: RDD<T>, batchId: number, context: SinkContext): unknown;
+}
+
+/** @internal */
+export interface UnkeyedSink {
+  readonly name: string;
+  /** When a batch replaces all stored rows. Otherwise it is appended. */
+  readonly overwrites?: "always" | "allTotals";
+  /** Whether its readers expect every version of a total. */
+  readonly isChangelog: boolean;
 }
 
 /** The rows of one batch, on the driver. */

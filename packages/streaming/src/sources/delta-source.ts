@@ -85,6 +85,7 @@ export function deltaSource(path: string | URL, options: DeltaSourceOptions<unkn
 
 class DeltaSource extends BuiltInSource<unknown> {
   readonly kind = METHOD;
+  override readonly startsOver = true;
   override readonly locations: readonly string[];
   readonly #path: string;
   readonly #options: DeltaSourceOptions<unknown>;

@@ -15,6 +15,8 @@ export interface ReadFile {
   readonly inode?: string | undefined;
   /** The size and a hash of the contents, which a copy of the file has too. */
   readonly contents?: string | undefined;
+  /** Set if the file has grown: the `contents` that earlier batches have read, and the offset of the next line. */
+  readonly continues?: { readonly contents: string; readonly firstByte: number } | undefined;
 }
 
 const OPEN_FILES_MAX = 32;
@@ -40,7 +42,8 @@ export function isSampled(read: ReadFile): boolean {
   return read.inode !== undefined && sizeOf(read) > FULLY_HASHED_BYTES;
 }
 
-function sizeOf({ contents = "" }: ReadFile): number {
+/** Returns NaN if the log has no contents of the file. */
+export function sizeOf({ contents = "" }: Pick<ReadFile, "contents">): number {
   return Number.parseInt(contents, 10);
 }
 

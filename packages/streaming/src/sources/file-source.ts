@@ -11,12 +11,13 @@ import {
 } from "volley";
 import { fileSystem, type InputFile } from "volley/extend";
 import { type CheckedRecords, readRecordFiles, readRecordsOrBad } from "volley/formats";
-import { isCloudUrl } from "volley/internal";
+import { canonicalEncoding, isCloudUrl, singleByteDecoder } from "volley/internal";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import { identify, identifyAll, isSameFile, isSampled, isUntouched, type ReadFile } from "./file-identity.js";
+import { identify, identifyAll, isSameFile, isSampled, isUntouched, type ReadFile, sizeOf } from "./file-identity.js";
+import { firstNewLine, hasGrown, remainingLines } from "./grown-files.js";
 import { markFilePieces } from "./pieces.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
@@ -28,6 +29,11 @@ export interface FileSourceOptions {
   readonly ignoreMissingFiles?: boolean | undefined;
   /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
   readonly includeHidden?: boolean | undefined;
+  /**
+   * What to do with a file that has grown after an unfinished line, or that is compressed or binary and has grown: read all
+   * of its rows again, or none of the new ones. By default it fails the query. Of other files, the new lines are read.
+   */
+  readonly grownFiles?: "reread" | "ignore" | undefined;
 }
 
 type ReaderOptions<O> = Omit<O, "minPartitions">;
@@ -44,6 +50,7 @@ interface Settings {
   readonly path: string;
   readonly maxFiles: number;
   readonly ignoreMissingFiles: boolean;
+  readonly grownFiles: FileSourceOptions["grownFiles"];
   /** Undefined for lines of text. */
   readonly format: FileFormat | undefined;
   readonly readerOptions: ReadRecordsOptions<unknown>;
@@ -60,13 +67,18 @@ interface FileEntry {
   readonly earlier: string | readonly ReadFile[];
 }
 
+interface UnreadFile extends Pick<ReadFile, "continues"> {
+  readonly file: InputFile;
+}
+
 type OnMissing = (file: ReadFile, cause?: unknown) => undefined;
 
 const COMPACTION_INTERVAL = 20;
 
 /**
- * Creates a source of the lines of each new file in a directory, oldest file first. Each file is read once, so write it
- * under another name and rename it when it is complete. Subdirectories are ignored with a warning, as are, silently,
+ * Creates a source of the lines of each new file in a directory, oldest file first. Of a local file that grows, the new
+ * lines are read. Write any other file under another name, and rename it when it is complete.
+ * Subdirectories are ignored with a warning, as are, silently,
  * empty files and names that start with `.` or `_`. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
  *
  * @param path a local directory, an `s3://` URL or a glob
@@ -95,9 +107,15 @@ export function fileSource(
   requirePath(path, "fileSource: the directory");
   checkFileOptions("read", options, "fileSource", {
     without: ["minPartitions"],
-    own: { maxFilesPerTrigger: undefined, ignoreMissingFiles: undefined, includeHidden: undefined },
+    own: {
+      maxFilesPerTrigger: undefined,
+      ignoreMissingFiles: undefined,
+      includeHidden: undefined,
+      grownFiles: undefined,
+    },
   });
-  const { format, maxFilesPerTrigger, ignoreMissingFiles = false, ...readerOptions } = options;
+  const { format, maxFilesPerTrigger, ignoreMissingFiles = false, grownFiles, ...readerOptions } = options;
+  if (grownFiles !== undefined) requireOneOf(grownFiles, "fileSource: grownFiles", ["reread", "ignore"]);
   requireOneOf(ignoreMissingFiles, "fileSource: ignoreMissingFiles", [true, false]);
   requireOneOf(options.includeHidden ?? false, "fileSource: includeHidden", [true, false]);
   requireCount(maxFilesPerTrigger, "fileSource: maxFilesPerTrigger");
@@ -105,6 +123,7 @@ export function fileSource(
     path: String(path),
     maxFiles: maxFilesPerTrigger ?? Number.POSITIVE_INFINITY,
     ignoreMissingFiles,
+    grownFiles,
     format,
     readerOptions,
   });
@@ -112,6 +131,7 @@ export function fileSource(
 
 class FileSource extends BuiltInSource<unknown> {
   readonly kind = "fileSource";
+  override readonly startsOver = true;
   override readonly locations: readonly string[];
   readonly #settings: Settings;
 
@@ -150,8 +170,6 @@ class FileReader implements SourceReader<unknown> {
   readonly #settings: Settings;
   /** The files that were read up to the offset `#position`. */
   #seen = new Map<string, ReadFile>();
-  /** The files about whose modification this run has warned. */
-  readonly #modified = new Set<string>();
   #hasWarnedOfSubdirectory = false;
   #position: Offset = null;
   /** The listing that `limitToAvailable` has fixed. */
@@ -178,13 +196,15 @@ class FileReader implements SourceReader<unknown> {
     await this.#seekTo(start);
     const listing = this.#frozenListing ?? (await this.#listNew());
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
-    const unread: InputFile[] = [];
+    const unread: UnreadFile[] = [];
     const copies: ReadFile[] = [];
     for (const file of listing) {
-      if (file.size > 0 && (await this.#isNew(file, copies))) unread.push(file);
+      const part = file.size > 0 ? await this.#unreadPart(file, copies) : undefined;
+      if (part !== undefined) unread.push(part);
     }
     this.#warnOfCopies(copies);
-    const files = unread.sort((a, b) => (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0)).slice(0, this.#settings.maxFiles);
+    unread.sort((a, b) => (a.file.modifiedMs ?? 0) - (b.file.modifiedMs ?? 0));
+    const files = unread.slice(0, this.#settings.maxFiles).map(({ file }) => file);
     this.#hasMore = files.length < unread.length;
     if (files.length === 0) return start;
     const sequence = start === null ? 0 : sequenceOf(start as string) + 1;
@@ -194,7 +214,8 @@ class FileReader implements SourceReader<unknown> {
         ? listing.flatMap(({ path }) => this.#seen.get(path) ?? [])
         : (start as string);
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
-    const entry = { files: await identifyAll(files), ...directories, earlier };
+    const identified = (await identifyAll(files)).map((read, at) => withStart(read, unread[at]?.continues));
+    const entry = { files: identified, ...directories, earlier };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
   }
@@ -230,6 +251,8 @@ class FileReader implements SourceReader<unknown> {
     const options = { ...readerOptions, minPartitions: numPartitions, readsTimesAsText: this.#query.readsTimesAsText };
     if (format !== undefined)
       return this.#withPieces(readRecordFiles(context, format, inputs, "fileSource", options), inputs);
+    if (inputs.some(({ firstByte }) => firstByte !== undefined))
+      return this.#withPieces(remainingLines(context, inputs, numPartitions), inputs);
     const paths = inputs.map(({ path }) => escapeWildcards(path));
     // `textFile` lists the files itself, and must find the versions that will be logged.
     const lines = await this.#withPieces(context.textFile(paths, numPartitions), inputs);
@@ -251,7 +274,7 @@ class FileReader implements SourceReader<unknown> {
   }
 
   #withPieces<T>(rows: RDD<T>, files: readonly InputFile[]): Promise<RDD<T>> {
-    const totalBytes = files.reduce((sum, { size }) => sum + size, 0);
+    const totalBytes = files.reduce((sum, { size, firstByte = 0 }) => sum + size - firstByte, 0);
     return markFilePieces(rows, totalBytes, this.#query.signal);
   }
 
@@ -303,42 +326,68 @@ class FileReader implements SourceReader<unknown> {
     const listed = await this.#listBatch(end, files, (file, cause) => this.#skipMissing(file, cause));
     // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
     const changed = changedFiles(listed, files);
-    this.#lastRead = { name: end as string, files: withReplacements(files, await identifyAll(changed)) };
+    const replacements: ReadFile[] = [];
+    const pathToStart = new Map(files.map(({ path, continues }) => [path, continues]));
+    for (const file of changed) {
+      const continues = pathToStart.get(file.path);
+      const stillContinues = await hasGrown(file, continues?.contents);
+      replacements.push(withStart(await identify(file), stillContinues ? continues : undefined));
+    }
+    const read = withReplacements(files, replacements);
+    this.#lastRead = { name: end as string, files: read };
     this.#frozenListing &&= withReplacements(this.#frozenListing, changed);
-    return listed.flatMap((file, at) => (file ? { ...file, partitionValues: partitionValues?.[at] } : []));
+    return listed.flatMap((file, at) =>
+      file ? { ...file, partitionValues: partitionValues?.[at], firstByte: read[at]?.continues?.firstByte } : [],
+    );
   }
 
-  /** Adds the file that was read to `copies` if this is a new copy of it. */
-  async #isNew(file: InputFile, copies: ReadFile[]): Promise<boolean> {
+  /** Returns the part of a file that is unread, if any. Adds the file that was read to `copies` if this may be a copy of it. */
+  async #unreadPart(file: InputFile, copies: ReadFile[]): Promise<UnreadFile | undefined> {
     const read = this.#seen.get(file.path);
-    if (read === undefined) return true;
-    if (isUntouched(file, read)) return false;
+    if (read === undefined) return { file };
+    if (isUntouched(file, read)) return undefined;
     const current = await identify(file);
-    const isReplaced = read.inode === undefined || (current.inode ?? read.inode) !== read.inode;
     const isSame = isSameFile(current, read);
-    const hasSameContents = isSame || (current.contents !== undefined && current.contents === read.contents);
-    if (isReplaced && !hasSameContents) {
-      this.#query.warn(
-        "STREAM_FILE_CHANGED",
-        `reads ${file.path} again from its start, because the file was replaced. The rows that it had before are ` +
-          "repeated, unless the sink replaces rows by key. To deliver a correction, write only the corrected rows to a " +
-          "file with a new name",
-      );
-      return true;
+    if (isSame || (current.contents !== undefined && current.contents === read.contents)) {
+      // The next poll need not look at the file again.
+      this.#seen.set(file.path, { ...read, ...current });
+      const isReplaced = read.inode === undefined || current.inode !== read.inode;
+      if (!isSame && (isReplaced || isSampled(read))) copies.push(read);
+      return undefined;
     }
-    // The next poll need not look at the file again.
-    this.#seen.set(file.path, { ...read, ...current });
-    if (isSame) return false;
-    if (isReplaced) {
-      copies.push(read);
-      return false;
+    if (read.contents !== undefined && (await hasGrown(file, read.contents))) {
+      const rest = await this.#restOfGrown(file, read.contents);
+      // Further growth is still compared with the contents that were read.
+      if (rest === undefined) this.#seen.set(file.path, { ...read, ...current, contents: read.contents });
+      return rest;
     }
-    this.#warnOfChange(
-      file.path,
-      `does not read ${file.path} again, although it was modified after it had been read. ` +
-        "Write new rows to a file with a hidden name, and rename it when it is complete",
+    this.#query.warn(
+      "STREAM_FILE_CHANGED",
+      `reads ${file.path} again from its start, because the file was replaced. The rows that it had before are ` +
+        "repeated, unless the sink replaces rows by key. To deliver a correction, write only the corrected rows to a " +
+        "file with a new name",
     );
-    return false;
+    return { file };
+  }
+
+  /** `contents` identifies the start of the file, which was read. */
+  async #restOfGrown(file: InputFile, contents: string): Promise<UnreadFile | undefined> {
+    const { grownFiles } = this.#settings;
+    const hasLines = file.codec === undefined && readsLines(this.#settings);
+    const firstByte = hasLines ? await firstNewLine(file.path, sizeOf({ contents })) : undefined;
+    if (firstByte !== undefined)
+      return firstByte < file.size ? { file, continues: { contents, firstByte } } : undefined;
+    if (grownFiles === undefined) {
+      const reason = hasLines
+        ? "its last line was unfinished then"
+        : "a file of its format cannot be read from the middle";
+      this.#query.warn(
+        "STREAM_FILE_GROWN",
+        `cannot read only the new rows of ${file.path}, which has grown since it was read, because ${reason}. To read all ` +
+          'of its rows again, give fileSource the option grownFiles: "reread". To do without the new ones, pass grownFiles: "ignore"',
+      );
+    }
+    return grownFiles === "reread" ? { file } : undefined;
   }
 
   #warnOfCopies(copies: readonly ReadFile[]): void {
@@ -355,11 +404,6 @@ class FileReader implements SourceReader<unknown> {
       `does not read ${example.path}${others} again. It was replaced by a file with the same contents, as after a ` +
         `restore.${doubt} To read it again, give it another name`,
     );
-  }
-
-  #warnOfChange(path: string, message: string): void {
-    if (!this.#modified.has(path)) this.#query.warn("STREAM_FILE_CHANGED", message);
-    this.#modified.add(path);
   }
 
   /** Lists the files of a batch. Those that are missing are undefined, unless `onMissing` throws. */
@@ -427,6 +471,18 @@ class FileReader implements SourceReader<unknown> {
     const { directory, prefix } = this.#query.log;
     return name === this.#pending?.name ? this.#pending.entry : readRecord(directory, `${prefix}/${name}`);
   }
+}
+
+/** Whether each record is made of whole lines, whose bytes can be read without those before them. */
+function readsLines({ format, readerOptions }: Settings): boolean {
+  const { multiLine, encoding = "utf-8" } = readerOptions as ReadCsvOptions<unknown>;
+  const canonical = canonicalEncoding(encoding) ?? encoding;
+  if (canonical !== "utf-8" && singleByteDecoder(canonical) === undefined) return false;
+  return format === undefined || format === "csv" || (format === "json" && multiLine !== true);
+}
+
+function withStart(file: ReadFile, continues: ReadFile["continues"]): ReadFile {
+  return continues === undefined ? file : { ...file, continues };
 }
 
 /** Returns the listed files that have another version than the logged ones with their paths. */

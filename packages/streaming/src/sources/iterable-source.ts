@@ -36,8 +36,8 @@ interface Limits {
 
 /**
  * Creates a source of the rows of an async iterable, in order. The driver reads at most two batches ahead of the sink,
- * and logs each batch's rows in the checkpoint before it uses them, so they must be plain data. Rows that were read
- * ahead but are not in a batch yet are lost when the query stops without `drain`. When the iterable ends, the query ends.
+ * and logs each batch's rows in the checkpoint before it uses them, so they must be plain data. A query that stops or
+ * fails commits the rows that it has read ahead, or leaves them in the checkpoint. Only a crash loses them. When the iterable ends, the query ends.
  *
  * @throws USER_FUNCTION_FAILED from the query if the iterable throws, after the earlier rows have been committed
  * @example readStream(vc, iterableSource(createInterface({ input: process.stdin })))
@@ -76,11 +76,22 @@ function parseOffset(offset: Offset): [name: string, count: number | undefined] 
   return [name!, count === undefined ? undefined : Number(count)];
 }
 
+/** The rows that a run has left uncommitted. They follow the offset `start`, and the batch `pending` has the first ones. */
+interface LeftRows<T> {
+  readonly start: Offset;
+  readonly pending: { readonly name: string; readonly count: number } | undefined;
+  readonly rows: readonly T[];
+}
+
 /** An offset is the name of the log entry that holds a batch's rows. If a restart has split the batch, "#count" follows. */
 class IterableReader<T> implements SourceReader<T> {
   hasEnded = false;
   readonly #query: ReaderContext;
   readonly #iterator: AsyncIterator<T> | Iterator<T>;
+  /** An array still has the rows that were read. */
+  readonly #consumesRows: boolean;
+  /** The offset that `#buffer` follows. It is undefined until the buffer has the rows that the last run has left. */
+  #start: Offset;
   readonly #maxRows: number;
   readonly #catchUpTimeoutMs: number;
   /** The rows that are not committed yet. `#pending` is a prefix of them. */
@@ -100,8 +111,13 @@ class IterableReader<T> implements SourceReader<T> {
   constructor(query: ReaderContext, rows: Rows<T>, { maxRows, catchUpTimeoutMs }: Limits) {
     this.#query = query;
     this.#iterator = Symbol.asyncIterator in rows ? rows[Symbol.asyncIterator]() : rows[Symbol.iterator]();
+    this.#consumesRows = !Array.isArray(rows);
     this.#maxRows = maxRows;
     this.#catchUpTimeoutMs = catchUpTimeoutMs;
+  }
+
+  get holdsRows(): boolean {
+    return this.#consumesRows && this.#buffer.length > 0;
   }
 
   async limitToAvailable(): Promise<void> {
@@ -120,6 +136,8 @@ class IterableReader<T> implements SourceReader<T> {
     if (this.#pending?.name === start) this.#owedRows -= this.#buffer.splice(0, this.#pending?.rows.length).length;
     this.#pending = undefined;
     if (parseOffset(start)[1] !== undefined) return this.replan(start, start);
+    if (this.#start === undefined) await this.#takeLeftRows(start);
+    this.#start = start;
     if (!this.#isReading) void this.#readAhead();
     // Lets the iterable deliver the rows that it has ready.
     await setImmediate();
@@ -173,6 +191,31 @@ class IterableReader<T> implements SourceReader<T> {
   }
 
   async close(): Promise<void> {
+    await Promise.all([this.#leaveRows(), this.#closeIterator()]);
+  }
+
+  get #leftRowsName(): string {
+    return `${this.#query.log.prefix}-left`;
+  }
+
+  async #leaveRows(): Promise<void> {
+    if (!this.holdsRows || this.#start === undefined) return;
+    const pending = this.#pending && { name: this.#pending.name, count: this.#pending.rows.length };
+    const left: LeftRows<T> = { start: this.#start, pending, rows: this.#buffer };
+    await this.#query.log.directory.write(this.#leftRowsName, withChecksum([serialize(left)]));
+  }
+
+  /** The rows of an earlier run than the last follow an older offset, and have been taken already. */
+  async #takeLeftRows(start: Offset): Promise<void> {
+    const { directory } = this.#query.log;
+    const bytes = await directory.read(this.#leftRowsName);
+    if (bytes === undefined) return;
+    const left = deserialize(verified(bytes, `${directory.path}/${this.#leftRowsName}`)) as LeftRows<T>;
+    if (start !== left.start && start !== left.pending?.name) return;
+    for (const row of left.rows.slice(start === left.start ? 0 : left.pending?.count)) this.#buffer.push(row);
+  }
+
+  async #closeIterator(): Promise<void> {
     if (this.#isDone) return;
     this.#isDone = true;
     const closing = Promise.resolve(this.#iterator.return?.());

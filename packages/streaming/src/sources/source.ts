@@ -97,6 +97,8 @@ export interface SourceReader<T> {
   measureLag?(offset: Offset): Promise<Record<string, number> | undefined>;
   /** Defined only for sources that read ahead. It ends that, and later polls return only the rows that were read. */
   stopReading?(): void;
+  /** Whether the reader holds uncommitted rows that its source cannot deliver again. */
+  readonly holdsRows?: boolean;
   /** Defined only for sources that can end: whether the last poll found that no more rows will come. */
   readonly hasEnded?: boolean;
   close?(): Promise<void>;
@@ -110,6 +112,8 @@ export abstract class BuiltInSource<T> {
   readonly locations: readonly string[] = [];
   /** @internal Whether the source has lasting partitions, each of which needs a watermark of its own. */
   readonly hasOrderedPartitions: boolean = false;
+  /** @internal Whether each query without a checkpoint reads the same stored rows again. */
+  readonly startsOver: boolean = false;
   /** @internal Defined if the source returns its bad records among its rows. */
   readonly badRecords: BadRecordsOption | undefined = undefined;
   /** Only carries the type of the rows. It has no value. */
@@ -121,6 +125,11 @@ export abstract class BuiltInSource<T> {
   /** @internal Returns the offset at which a new checkpoint starts. `isTable` tells whether the rows feed a table. */
   async initialOffset(_context: VolleyContext, _isTable: boolean): Promise<Offset> {
     return null;
+  }
+
+  /** @internal With `hasOrderedPartitions`, returns how many partitions there were at the start. */
+  countPartitions(_initialOffset: Offset): number {
+    return 1;
   }
 
   /** @internal Returns an RDD that declares the column types of the rows, if the source has any. It is never computed. */

@@ -32,9 +32,11 @@ const IdentityFile = z.object({
     .array(z.tuple([z.string(), z.string()]).readonly())
     .readonly()
     .optional(),
+  /** See `state-hash.ts`. Older directories lack it. */
+  stateHash: z.object({ index: z.int(), code: z.string(), hash: z.string() }).optional(),
 });
 type IdentityFile = z.infer<typeof IdentityFile>;
-export type StoredIdentity = Identity & Pick<IdentityFile, "incarnation" | "directoryIds">;
+export type StoredIdentity = Identity & Pick<IdentityFile, "incarnation" | "directoryIds" | "stateHash">;
 
 /** Returns what the last start wrote, or undefined if the file is missing. Throws DATA_DIR_MISMATCH. */
 export async function checkIdentity(dir: string, expected: Identity): Promise<IdentityFile | undefined> {

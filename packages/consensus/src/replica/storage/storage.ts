@@ -16,6 +16,7 @@ import type { Snapshot, Stored } from "../../core/consensus-node.js";
 import { isVolleyError, messageOf, volleyError } from "../../errors.js";
 import { decode, encode } from "../codec.js";
 import type { DirectoryIdList, DirectoryIdStorage } from "../directory-ids.js";
+import type { StateHash } from "../state-hash.js";
 import { createDirectory, readIfExists, writeAtomically } from "./files.js";
 import { frame, readFrames } from "./frames.js";
 import { checkIdentity, IDENTITY_FILE, type Identity, type StoredIdentity, writeIdentity } from "./identity.js";
@@ -89,7 +90,20 @@ export class Storage implements DirectoryIdStorage {
 
   /** Rejects with STORAGE_FAILED. */
   saveDirectoryIds(directoryIds: DirectoryIdList): Promise<void> {
-    const identity = { ...this.#identity!, directoryIds };
+    return this.#updateIdentity({ directoryIds });
+  }
+
+  get stateHash(): StateHash | undefined {
+    return this.#identity?.stateHash;
+  }
+
+  /** Rejects with STORAGE_FAILED. */
+  saveStateHash(stateHash: StateHash): Promise<void> {
+    return this.#updateIdentity({ stateHash });
+  }
+
+  #updateIdentity(changes: Partial<StoredIdentity>): Promise<void> {
+    const identity = { ...this.#identity!, ...changes };
     this.#identity = identity;
     this.#identityWritten = this.#identityWritten.then(() =>
       writeIdentity(this.#dir, identity).catch((error: unknown) => Promise.reject(storageError(this.#dir, error))),
@@ -147,7 +161,7 @@ export class Storage implements DirectoryIdStorage {
     this.isUnused = stored.snapshot === undefined && stored.records.length === 0;
     const { founders } = last === undefined || this.isUnused ? identity : last;
     const directoryIds = last?.directoryIds ?? [[identity.id, randomUUID()]];
-    this.#identity = { ...identity, founders, incarnation, directoryIds };
+    this.#identity = { ...identity, founders, incarnation, directoryIds, stateHash: last?.stateHash };
     await writeIdentity(this.#dir, this.#identity);
     return { storage: this, stored, incarnation, founders, writer: this.isUnused ? undefined : last?.code };
   }

@@ -9,6 +9,8 @@ export type InputCodec = "gzip" | "deflate" | "zstd" | "bzip2" | "brotli";
 export interface InputFile {
   /** @internal The ascending numbers of the only rows to read, if the file is Parquet. */
   readonly onlyRows?: readonly number[] | undefined;
+  /** @internal The offset of the first line to read, if a stream has read the lines before it. The file is plain text. */
+  readonly firstByte?: number | undefined;
   /** An absolute path or a URL. Use it in messages and for the file's extension, but never open it. */
   readonly path: string;
   /** The complete HTTP URL, if it has a user or a query, which `path` omits because they may be secret. Never show it. */
