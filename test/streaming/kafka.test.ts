@@ -4,9 +4,10 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { kafkaSink, kafkaSource, readStream } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
-import { AVAILABLE_NOW, sharedContext } from "./kit.ts";
+import { AVAILABLE_NOW, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
+const newDirectory = temporaryDirectories();
 let broker: Broker;
 beforeAll(async () => {
   broker = await startBroker();
@@ -21,7 +22,13 @@ it("reads the codecs of Java's producer, and copies headers", async () => {
   const bootstrapServers = broker.address;
   const source = kafkaSource({ bootstrapServers, subscribe: "compressed", startingOffsets: "earliest" });
   const sink = kafkaSink({ bootstrapServers, topic: "copied", transactionalId: "copier" });
-  await (await readStream(context(), source).writeStream({ sink, trigger: AVAILABLE_NOW })).awaitTermination();
+  await (
+    await readStream(context(), source).writeStream({
+      sink,
+      checkpointLocation: newDirectory(),
+      trigger: AVAILABLE_NOW,
+    })
+  ).awaitTermination();
   const read = async (topic: string) =>
     (await broker.run("read", topic, "read_committed")).map((line) => line.slice(2)).sort();
   const copied = await read("copied");

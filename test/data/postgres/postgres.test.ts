@@ -40,6 +40,6 @@ it("uses TLS once the server offers it, unless the URL says otherwise", { timeou
     await sql(`COPY (SELECT unnest(string_to_array('${pem}', chr(10)))) TO PROGRAM 'umask 077; cat > ${name}'`);
   await sql("ALTER SYSTEM SET ssl = on");
   await sql("SELECT pg_reload_conf()");
-  await expect.poll(() => sql(query)).toBe("t");
+  await expect.poll(() => sql("SHOW ssl")).toBe("on");
   expect([await isEncrypted(), await isEncrypted("?sslmode=disable")]).toEqual([true, false]);
 });

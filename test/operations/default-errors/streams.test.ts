@@ -128,6 +128,37 @@ describe("a sink that appends", () => {
   });
 });
 
+it("complete mode deletes only its own groups that are gone from a Delta table with a key", async () => {
+  const session = await SqlSession.create(context());
+  const [table, checkpointLocation, votes] = [newDirectory(), newDirectory(), memorySource<{ name: string }>()];
+  const exact = ["date'2024-03-01' day", "timestamp'2024-03-01 10:00:00.123456' at"];
+  await session
+    .sql("select 'other' as name")
+    .selectExpr("name", ...exact)
+    .write.delta(table);
+  const singles = read(votes)
+    .toDF(session, "name string")
+    .groupBy("name")
+    .count()
+    .where((c) => c.count.eq(1))
+    .selectExpr("name", ...exact);
+  const sink = deltaSink(table, { key: ["name", "day"] });
+  await using query = await singles.writeStream({ sink, outputMode: "complete", checkpointLocation });
+  const after = async (...names: string[]) => {
+    await feed(
+      query,
+      votes,
+      names.map((name) => ({ name })),
+    );
+    const rows =
+      await session.sql`select name from ${session.read.delta(table)} where microsecond("at") = 123456 order by 1`.collect();
+    return rows.map(({ name }) => name);
+  };
+  expect(await after("ada", "bo")).toEqual(["ada", "bo", "other"]);
+  expect(await after("ada", "cy")).toEqual(["bo", "cy", "other"]);
+  expect(await after("bo", "cy")).toEqual(["other"]);
+});
+
 describe("a file that has grown", () => {
   function growing(name: string, options: object = {}) {
     const [inbox, checkpointLocation] = [newDirectory(), newDirectory()];

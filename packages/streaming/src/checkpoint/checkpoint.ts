@@ -8,7 +8,9 @@
  *     commits/<n>          written when the sink has batch n
  *     state/<n>-<e>        the segments of batch n: one object per stateful operator and partition
  *     sources/<i>/<k>-<e>  the logs of file and iterable sources
+ *     sources/<i>-left     the rows that a run has taken from an iterable and not committed
  *     sinks/<hash>         the last batch that a Delta sink has committed to a table
+ *     sinks/<hash>-keys-*  the keys of its last two batches, in complete mode
  *
  * The records that a sink or a later batch depends on are created exclusively, and all other names contain the epoch. A fenced query that has not noticed yet
  * therefore cannot overwrite anything that its successor depends on.

@@ -11,6 +11,7 @@ import {
 import { DeltaTable, SqlSession } from "volley/sql";
 import { invalidArgument, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
+import { changesIfGroupsAreGone } from "./gone-groups.js";
 import {
   type AttachableSink,
   CHECK,
@@ -54,7 +55,8 @@ function areNames(value: unknown): boolean {
  * row is written exactly once, because the commit records the query and the batch, and a batch that the log has is
  * skipped. Other queries and other engines can write to the table at the same time. An empty batch makes no commit.
  *
- * Without `key` it appends, and in the output mode "complete" it replaces the table's rows.
+ * Without `key` it appends, and in the output mode "complete" it replaces the table's rows. With `key`, that mode
+ * deletes the keys that this query wrote earlier and no longer has, unless there is a `sequenceBy`.
  *
  * @throws INVALID_ARGUMENT from `writeStream`, if Delta cannot store a field of `schema`, or if the query writes a table or
  *   totals in the output mode "update", and there is no `key`
@@ -132,8 +134,19 @@ export function deltaSink<T = unknown>(
             write: async (rows, trial) => (trial ?? (await prepareTrial())).write(rows),
           });
         } else {
-          const isTable = query?.isTable === true;
-          await upsertBatch(counted, rdd, query, { options: append, key: [key].flat(), sequenceBy, isTable, batch });
+          // A deletion has no value of `sequenceBy`.
+          const hasAllGroups = query?.totals === "all" && sequenceBy === undefined;
+          const changes = hasAllGroups
+            ? await changesIfGroupsAreGone(rdd, [key].flat(), destinationOfPath(path), batchId)
+            : undefined;
+          const isTable = query?.isTable === true || changes !== undefined;
+          await upsertBatch(counted, changes ?? rdd, query, {
+            options: append,
+            key: [key].flat(),
+            sequenceBy,
+            isTable,
+            batch,
+          });
         }
       });
       if (smallFiles !== undefined) await compact(call, smallFiles, query?.signal);

@@ -28,6 +28,16 @@ export function reportBatch(hasBatch: boolean): void {
   currentWrite.getStore()?.report?.(hasBatch);
 }
 
+function nameOfRecord(destination: string): string {
+  return `sinks/${createHash("sha256").update(destination).digest("hex").slice(0, 16)}`;
+}
+
+/** Returns where the query that is calling a sink keeps what it knows of a destination. */
+export function recordOfDestination(destination: string): { checkpoint: StorageDirectory; name: string } | undefined {
+  const checkpoint = currentWrite.getStore()?.checkpoint;
+  return checkpoint && { checkpoint, name: nameOfRecord(destination) };
+}
+
 /**
  * `write` passes the last batch that the destination has to `checkLastBatch`, which throws CHECKPOINT_MISMATCH if any run of
  * the query has called `onWritten` for a later one.
@@ -48,7 +58,7 @@ export async function writeOnce(
     );
   destinations.add(destination);
   try {
-    const name = `sinks/${createHash("sha256").update(destination).digest("hex").slice(0, 16)}`;
+    const name = nameOfRecord(destination);
     const exists = (await checkpoint.read(name)) !== undefined;
     const last = exists ? await readRecord<{ batchId: number }>(checkpoint, name) : undefined;
     const checkLastBatch = (found: number) => {
