@@ -8,7 +8,9 @@
  * - Progress resumes within 60 s of a frozen broker.
  */
 
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { Consumer, FetchIsolationLevels, Producer } from "@platformatic/kafka";
@@ -127,7 +129,9 @@ async function secondsToResume(): Promise<number> {
     maxOffsetsPerTrigger: 30,
   });
   const sink = kafkaSink({ bootstrapServers, topic: "output", transactionalId: "frozen" });
-  await using query = await readStream(vc, source).writeStream({ sink });
+  const checkpointLocation = mkdtempSync(join(tmpdir(), "frozen-"));
+  process.once("exit", () => rmSync(checkpointLocation, { recursive: true, force: true }));
+  await using query = await readStream(vc, source).writeStream({ sink, checkpointLocation });
   const commits = async (count: number) => {
     const goal = (query.lastProgress?.batchId ?? 0) + count;
     while ((query.lastProgress?.batchId ?? 0) < goal) await (query.isActive ? sleep(20) : query.awaitTermination());

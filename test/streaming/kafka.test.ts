@@ -1,7 +1,7 @@
 /** One query on a real Kafka broker, between Kafka's own Java clients. kafka.long.test.ts has the details and the faults. */
 
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { kafkaSink, kafkaSource, readStream } from "volley/streaming";
+import { kafkaSink, kafkaSource, memorySink, readStream } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
 import { AVAILABLE_NOW, sharedContext, temporaryDirectories } from "./kit.ts";
@@ -34,4 +34,11 @@ it("reads the codecs of Java's producer, and copies headers", async () => {
   const copied = await read("copied");
   expect(copied).toContain("11999 11999 trace=zstd trace=null");
   expect(copied).toEqual(await read("compressed"));
+
+  const mixed = readStream(context(), source).transform((rdd) => rdd.map(({ timestamp }) => Number(timestamp)));
+  const query = await mixed
+    .withWatermark(Number, 0)
+    .dropDuplicatesWithinWatermark(Number)
+    .writeStream({ sink: memorySink() });
+  await expect(query.awaitTermination()).rejects.toMatchObject({ code: "WATERMARK_MIXES_PARTITIONS" });
 });

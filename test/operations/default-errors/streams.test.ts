@@ -413,7 +413,7 @@ describe("event time", () => {
   });
 
   it("must not mix the partitions of a new query", async () => {
-    /** Stands in for a topic. The tests of Kafka run the same check on a broker. */
+    /** Stands in for a topic. test/streaming/kafka.test.ts runs the same check on a broker. */
     function topic(partitions: number) {
       const source = sourceOf(hour(0), hour(1));
       const open = (source as unknown as { open(query: unknown): object }).open.bind(source);

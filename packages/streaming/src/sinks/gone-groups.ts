@@ -5,10 +5,10 @@
 
 import type { RDD } from "volley";
 import { isRecord } from "volley/schema";
-import type { TableChange } from "../table.js";
 import { recordOfDestination } from "./written-batches.js";
 
-type Change = TableChange<unknown, unknown>;
+/** A null value deletes the key. */
+type Change = { key: unknown; value: unknown };
 
 /** Records the keys of a batch. If any are gone since the batch before, returns the batch as the changes of a table. */
 export async function changesIfGroupsAreGone(

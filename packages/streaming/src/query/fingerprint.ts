@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { parentsFirst, type StatefulNode } from "../query/stream-plan.js";
+import { parentsFirst, type StatefulNode } from "./stream-plan.js";
 
 /**
  * Hashes the sources of an operator, and the text of the user's functions from there up to its own. It only has to tell like
