@@ -184,8 +184,12 @@ export class DriverFileSystem implements FileSystem {
     return this.#stores.storeOf(path).list(path, after);
   }
 
-  removeTableFiles({ path }: StorageDirectory, names: readonly string[]): Promise<void> {
-    return removeTableFiles(this.#stores.storeOf(path), path, names);
+  removeTableFiles(
+    { path }: StorageDirectory,
+    names: readonly string[],
+    nameToVersion?: ReadonlyMap<string, string | undefined>,
+  ): Promise<void> {
+    return removeTableFiles(this.#stores.storeOf(path), path, names, nameToVersion);
   }
 
   #signed<T extends Pick<InputFile, "path" | "version" | "credentialsId">>(kind: PathKind, target: T): T {

@@ -29,8 +29,11 @@ export interface ObjectStore extends FileReader {
   /** Lists the objects at any depth, in no particular order. It does not follow symbolic links below `directory`. */
   listDeep(directory: string): Promise<StoredObject[]>;
   remove(path: string): Promise<void>;
-  /** Removes those of the objects that exist. Unlike `remove`, it never removes a directory. */
-  removeObjects(paths: readonly string[]): Promise<void>;
+  /**
+   * Removes those of the objects that exist. Unlike `remove`, it never removes a directory. A cloud store keeps
+   * an object that has another version than in `pathToVersion`.
+   */
+  removeObjects(paths: readonly string[], pathToVersion?: ReadonlyMap<string, string | undefined>): Promise<void>;
   /** Only file systems can rename and lock. */
   rename?(from: string, to: string): Promise<void>;
   lock?(directory: string): Promise<(() => Promise<void>) | undefined>;

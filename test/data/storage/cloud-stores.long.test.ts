@@ -100,6 +100,17 @@ describe.each(Object.entries(CLOUD_SERVERS))("%s", (_, start) => {
       expect(await server.keys(keyOf(base))).toEqual([`${keyOf(base)}-sibling`]);
     });
 
+    it("removes only the listed version of an object", async () => {
+      const [store, base] = [openStore(), newTarget()];
+      const paths = ["gone", "replaced", "same"].map((name) => `${base}/${name}`);
+      for (const path of paths) await store.write(path, bytesOf("old"));
+      const listed = await store.listDeep(base);
+      await store.remove(`${base}/gone`);
+      await store.write(`${base}/replaced`, bytesOf("new"));
+      await store.removeObjects(paths, new Map(listed.map(({ name, version }) => [`${base}/${name}`, version])));
+      expect(await store.list(base)).toEqual(["replaced"]);
+    });
+
     it("continues a listing on the next page", async () => {
       const [store, base] = [openStore(), newTarget()];
       const names = ["a", "b", "c", "d", "e"];

@@ -1,7 +1,10 @@
 /** Reads and saves that would lose values are right, or fail with default options, and the remedy in the message cures them. */
 
+import { once } from "node:events";
 import fs from "node:fs";
+import { createServer, type RequestListener } from "node:http";
 import { syncBuiltinESMExports } from "node:module";
+import type { AddressInfo } from "node:net";
 import { dirname, join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
@@ -11,7 +14,9 @@ import { fileSource, memorySink, readStream } from "volley/streaming";
 import { sharedContext } from "volley/testing";
 import { z } from "zod";
 import { field, TestTable } from "../../data/iceberg/kit.ts";
+import { forwardRequest } from "../../kit/forward-request.ts";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { startMemoryS3 } from "../../kit/memory-s3.ts";
 import { expectRefusal, warningsOf, warningWith } from "../../kit/warnings.ts";
 
 type Order = { id: number; created: Date | string };
@@ -312,4 +317,37 @@ it("a DROP TABLE that stalls leaves a newer table of that name alone", async () 
   expect(await own.table("t").collect()).toEqual([{ n: 2 }]);
   await own.execute("drop table t");
   expect(fs.readdirSync(warehouse)).toEqual([]);
+});
+
+it("a DROP TABLE in S3 deletes only the versions that it saw, if the server has such conditions", async () => {
+  const s3 = await startMemoryS3();
+  onTestFinished(() => s3.stop());
+  const forward: RequestListener = (incoming, response) => forwardRequest(s3.endpoint, incoming, response);
+  let onDeletion = forward;
+  const proxy = createServer((incoming, response) => {
+    const deletesCommit = incoming.method === "DELETE" && incoming.url?.includes("_delta_log/0");
+    (deletesCommit ? onDeletion : forward)(incoming, response);
+  });
+  await once(proxy.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => proxy.close().closeAllConnections());
+  const endpoint = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+  await using vc = await VolleyContext.create({ master: "local[1]", ...s3.options(endpoint) });
+  const own = await SqlSession.create(vc, { warehouse: "s3://test/lake" });
+  await own.execute("create table t as select 1 as n");
+
+  onDeletion = async (incoming, response) => {
+    onDeletion = forward;
+    await own.execute("drop table t");
+    await own.execute("create table t as select 2 as n");
+    forward(incoming, response);
+  };
+  await own.execute("drop table t");
+  expect(await own.table("t").collect()).toEqual([{ n: 2 }]);
+
+  onDeletion = (incoming, response) => {
+    if (incoming.headers["if-match"] === undefined) forward(incoming, response);
+    else response.writeHead(501).end("<Error><Code>NotImplemented</Code></Error>");
+  };
+  await own.execute("drop table t");
+  expect(await s3.keys("lake/")).toEqual([]);
 });

@@ -32,6 +32,8 @@ export interface StoredObject {
   readonly name: string;
   readonly size: number;
   readonly modifiedMs: number;
+  /** Only a cloud store has it. */
+  readonly version?: string | undefined;
   /** True for a symbolic link, or anything else that is not a regular file. */
   readonly isLink: boolean;
 }
@@ -114,8 +116,12 @@ export interface FileSystem {
   listTableFiles(directory: StorageDirectory): Promise<TableFile[]>;
   /** @internal Like `directory.list()`, but only the names that sort after `after`. S3 and GCS do not send the others. */
   listAfter(directory: StorageDirectory, after: string): Promise<string[]>;
-  /** @internal Removes files that `listTableFiles` has returned. */
-  removeTableFiles(directory: StorageDirectory, names: readonly string[]): Promise<void>;
+  /** @internal Removes files that `listTableFiles` has returned. One in `nameToVersion` stays if it now has another version. */
+  removeTableFiles(
+    directory: StorageDirectory,
+    names: readonly string[],
+    nameToVersion?: ReadonlyMap<string, string | undefined>,
+  ): Promise<void>;
 }
 
 /**

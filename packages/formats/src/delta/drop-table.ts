@@ -3,8 +3,8 @@
  *
  * 1. A last commit removes all rows, and requires a writer feature that no engine has, so that no commit can follow it.
  * 2. The data files are deleted, by the rules of vacuum.ts.
- * 3. The log is deleted, and that commit last. While it exists, another drop can continue the work. On a disk, one rename
- *    takes the whole log away instead.
+ * 3. The log is deleted, and that commit last. While it exists, another drop can continue the work. A new table's log
+ *    has the same names, so a cloud store deletes only the listed versions, and on a disk one rename takes the whole log away.
  */
 
 import { createHash, randomUUID } from "node:crypto";
@@ -40,13 +40,14 @@ export async function dropDelta(call: DeltaCall): Promise<void> {
   const listed = (await files.listTableFiles(directory)).filter(isRemovable);
   const log = listed.map(({ name }) => name).filter((name) => name.startsWith(`${LOG_DIRECTORY}/`) && name !== last);
   const data = await dataFiles(table, listed);
+  const nameToVersion = new Map(listed.map(({ name, version }) => [name, version])).set(last, marker.version);
   for (const names of isRemote(table.path) ? [data, log, [last]] : [data]) {
     for (let start = 0; start < names.length; start += FILES_PER_STEP) {
       if (call.signal?.aborted)
         throw new VolleyError("CANCELLED", "DROP TABLE was cancelled. Run it again", { cause: call.signal.reason });
       // Another drop may have finished, and the names may now be those of a new table.
       if (!(await isUnchanged(table, marker))) return;
-      await files.removeTableFiles(directory, names.slice(start, start + FILES_PER_STEP));
+      await files.removeTableFiles(directory, names.slice(start, start + FILES_PER_STEP), nameToVersion);
     }
   }
   if (isRemote(table.path)) return;

@@ -126,20 +126,22 @@ export function azureClient(settings: ResolveSettings<AzureSettings>, hooks: Con
         onStatus: condition === undefined ? {} : { 404: undefined, 412: undefined },
       }),
 
-    async remove(path) {
+    async remove(path, version) {
       await connection.request({
         path,
         isWrite: true,
         async send(azure, url, abortSignal) {
           const blob = blobOf(azure, url);
-          if ((await blob.deleteIfExists({ abortSignal }).catch(unlessDirectoryHasFiles))?.succeeded !== false) return;
+          const conditions = version === undefined ? {} : { ifMatch: version };
+          const removed = await blob.deleteIfExists({ conditions, abortSignal }).catch(unlessDirectoryHasFiles);
+          if (removed?.succeeded !== false) return;
           if (!url.key.endsWith("/")) return;
           // A listing added the slash to the name of a directory's blob.
           const directory = blobOf(azure, { ...url, key: url.key.slice(0, -1) });
           if (isDirectory((await directory.getProperties({ abortSignal })).metadata))
             await directory.deleteIfExists({ abortSignal }).catch(unlessDirectoryHasFiles);
         },
-        onStatus: { 404: undefined },
+        onStatus: { 404: undefined, ...(version !== undefined && { 412: undefined }) },
       });
     },
 

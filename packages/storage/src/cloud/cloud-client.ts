@@ -74,8 +74,8 @@ export interface CloudClient {
   read(path: string): Promise<VersionedObject | undefined>;
   /** Returns the new version, or undefined if the condition does not hold. */
   write(path: string, bytes: Uint8Array, condition?: WriteCondition): Promise<string | undefined>;
-  /** Succeeds if the object does not exist. */
-  remove(path: string): Promise<void>;
+  /** Succeeds if the object does not exist. With `version`, it does nothing if the object has another one. */
+  remove(path: string, version?: string): Promise<void>;
   /** Returns the upload's id. */
   startUpload(path: string, directory: string): Promise<string>;
   /** Parts are numbered from 1. */

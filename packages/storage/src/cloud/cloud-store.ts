@@ -128,7 +128,13 @@ export class CloudStore implements ObjectStore {
   async listDeep(directory: string): Promise<StoredObject[]> {
     return (await this.entries(directory, { isDeep: true }))
       .filter(({ name }) => name !== "" && !name.endsWith("/"))
-      .map(({ name, size = 0, modifiedMs = Date.now() }) => ({ name, size, modifiedMs, isLink: false }));
+      .map(({ name, size = 0, modifiedMs = Date.now(), version }) => ({
+        name,
+        size,
+        modifiedMs,
+        version,
+        isLink: false,
+      }));
   }
 
   async remove(path: string): Promise<void> {
@@ -138,8 +144,11 @@ export class CloudStore implements ObjectStore {
   }
 
   /** Uses one request per object, because S3-compatible servers disagree on the checksum that batch deletion needs. */
-  async removeObjects(paths: readonly string[]): Promise<void> {
-    const remove = (path: string) => this.clientOf(path).remove(path);
+  async removeObjects(
+    paths: readonly string[],
+    pathToVersion?: ReadonlyMap<string, string | undefined>,
+  ): Promise<void> {
+    const remove = (path: string) => this.clientOf(path).remove(path, pathToVersion?.get(path));
     await mapBounded(
       paths.filter((path) => !path.endsWith("/")),
       CLOUD_REQUESTS_MAX,

@@ -152,13 +152,14 @@ export function gcsClient(settings: ResolveSettings<GcsSettings>, hooks: Connect
         onStatus: condition === undefined ? {} : { 412: undefined },
       }),
 
-    async remove(path) {
+    async remove(path, version) {
+      const query = { ifGenerationMatch: version };
       await connection.request({
         path,
         isWrite: true,
         send: async (gcs, url, aborted) =>
-          (await request(gcs, objectOf(url), aborted, { method: "DELETE" })).body.dump(),
-        onStatus: { 404: undefined },
+          (await request(gcs, objectOf(url), aborted, { method: "DELETE", query })).body.dump(),
+        onStatus: { 404: undefined, ...(version !== undefined && { 412: undefined }) },
       });
     },
 

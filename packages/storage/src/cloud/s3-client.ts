@@ -99,8 +99,16 @@ export function s3Client(settings: ResolveSettings<S3Settings>, hooks: Connectio
         onStatus: condition === undefined ? {} : { 404: undefined, 412: undefined },
       }),
 
-    async remove(path) {
-      await connection.request({ path, isWrite: true, send: (s3, url) => s3.deleteObject(objectOf(url)) });
+    async remove(path, version) {
+      const remove = (IfMatch: string | undefined) =>
+        connection.request({
+          path,
+          isWrite: true,
+          send: (s3, url) => s3.deleteObject({ ...objectOf(url), IfMatch }),
+          onStatus: IfMatch === undefined ? {} : { 404: "gone", 412: "replaced", 501: "unsupported" },
+        });
+      // Not every S3-compatible server has conditional deletion.
+      if ((await remove(version)) === "unsupported") await remove(undefined);
     },
 
     async startUpload(path, directory) {

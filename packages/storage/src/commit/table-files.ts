@@ -36,9 +36,15 @@ export async function listTableFiles(store: ObjectStore, table: string): Promise
 }
 
 /** Implements `FileSystem.removeTableFiles`. */
-export async function removeTableFiles(store: ObjectStore, table: string, names: readonly string[]): Promise<void> {
+export async function removeTableFiles(
+  store: ObjectStore,
+  table: string,
+  names: readonly string[],
+  nameToVersion: ReadonlyMap<string, string | undefined> = new Map(),
+): Promise<void> {
   const pathOf = (name: string) => objectPath({ path: table }, name);
-  await store.removeObjects(names.filter((name) => !JOB_FILE.test(name)).map(pathOf));
+  const pathToVersion = new Map(names.map((name) => [pathOf(name), nameToVersion.get(name)]));
+  await store.removeObjects(names.filter((name) => !JOB_FILE.test(name)).map(pathOf), pathToVersion);
   for (const directory of new Set(names.flatMap((name) => JOB_FILE.exec(name)?.[1] ?? [])))
     await store.remove(pathOf(directory));
 }
