@@ -3,6 +3,7 @@
 import { expect, it, vi } from "vitest";
 import { expr, SqlSession, sum } from "volley/sql";
 import { cpuTimeMs } from "../kit/processor-time.ts";
+import { warningsOf, warningWith } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
 const { vc } = await startFixture({ master: "local[2]", executorMemoryMiB: 400 });
@@ -49,6 +50,7 @@ it("shuffles the joins whose broadcasts turn out too large for a slot", async ()
   const forced = await SqlSession.create(vc, { distribute: "always", autoBroadcastJoinThreshold: 2 ** 40 });
   const plans: string[] = [];
   vc.addListener({ onEvent: (event) => void (event.kind === "queryPlan" && plans.push(event.plan)) });
+  const warnings = warningsOf(vc);
   const rows = 200_000;
   forced.range(0, rows).repartition(8).createOrReplaceTempView("keys");
   forced
@@ -66,4 +68,5 @@ it("shuffles the joins whose broadcasts turn out too large for a slot", async ()
   expect(Object.values(row)).toEqual(shifts.map((shift) => (rows - shift) * 65));
   expect(plans[0]).toContain("BroadcastJoin");
   expect(plans.at(-1)).not.toContain("BroadcastJoin");
+  expect(warnings).toContainEqual(warningWith("QUERY_OUT_OF_MEMORY", "without large broadcasts"));
 });

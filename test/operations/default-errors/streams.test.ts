@@ -333,6 +333,14 @@ describe("a changed query", () => {
   });
 });
 
+it("a join of keys of different types fails before its first commit", async () => {
+  const [orders, checkpointLocation] = [read(sourceOf(7)), newDirectory()];
+  const customers = tableOf(() => context().parallelize(["7"]), { key: (id): unknown => id });
+  const joined = (key: (id: number) => unknown) => run(orders.join(customers, { key }), { checkpointLocation });
+  await expectRefusal("TYPES_DIFFER", joined(Number), "Convert the keys of one side");
+  expect(await joined(String)).toEqual([[7, "7"]]);
+});
+
 describe("tableOf", () => {
   const key = (row: string) => row[0];
 

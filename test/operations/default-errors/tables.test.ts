@@ -333,6 +333,22 @@ describe("JavaScript functions in queries", () => {
       { pos: 1, col: "b" },
     ]);
     expect(Number(calls.value)).toBe(2);
+
+    session.udf.register("letters", list);
+    const text = "select *, posexplode_outer(letters(t.id)) from range(3) t where id = 1 order by pos desc";
+    expect(await session.sparkSql(text).collect()).toEqual([
+      { id: 1, pos: 1, col: "b" },
+      { id: 1, pos: 0, col: "a" },
+    ]);
+    expect(await column(session.sparkSql("select posexplode(letters(0))"), "col")).toEqual(["a", "b"]);
+    expect(await column(session.range(1).selectExpr("posexplode(letters(id))"), "pos")).toEqual([0, 1]);
+    expect(Number(calls.value)).toBe(5);
+
+    const joined = "from range(1) a join range(1) b using (id)";
+    await expect(session.sparkSql(`select posexplode(letters(id)) ${joined}`).count()).rejects.toThrow(
+      "a column first",
+    );
+    expect(await session.sparkSql(`select posexplode(l) from (select letters(id) l ${joined})`).count()).toBe(2);
   });
 });
 

@@ -184,27 +184,22 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     expect(await valuesOf(draws)).toEqual(await valuesOf(draws.select("v")));
   });
 
-  it("refuses the positions of a random list", async () => {
-    const positions = rows.select(() => F.posexplode(F.sequence(F.lit(1), F.rand().times(5).cast("int"))));
-    await expect(positions.collect()).rejects.toThrow("random list");
+  it("computes a random list once for its positions and its elements", async () => {
+    const ids = session.range(50);
     for (const frame of [
-      rows.select(() => F.posexplodeOuter(F.split(F.uuid(), "a"))),
-      rows.select(() => F.posexplode(F.expr<number[]>`range((RANDOM () * 5)::int)`)),
-      session.sparkSql("select posexplode(sequence(1, int(rand() * 5)))"),
-    ])
-      await expect(frame.collect()).rejects.toThrow("random list");
+      ids.select(() => F.posexplode(F.sequence(F.lit(0), F.rand().times(5).cast("int")))),
+      ids.select(() => F.posexplodeOuter(F.expr<number[]>`range(1 + (RANDOM () * 5)::int)`)),
+      session.sparkSql("select posexplode(sequence(0, int(rand() * 5))) from range(50)"),
+    ]) {
+      const found = await frame.collect();
+      expect(found.length).toBeGreaterThan(50);
+      expect(found.map(({ pos }) => pos)).toEqual(found.map(({ col }) => col));
+    }
   });
 
   it.each(["", "range(1), ", "range(1) cross join lateral "])("refuses posexplode after FROM %s", async (before) => {
     const text = `select * from ${before}posexplode(array(7, 8))`;
     await expect(async () => session.sparkSql(text).collect()).rejects.toThrow("in the select list");
-  });
-
-  it("warns that posexplode calls a UDF twice", async () => {
-    const warnings = warningsOf(vc);
-    const same = F.udf((text) => text, { args: ["varchar"], returns: "varchar" });
-    expect(await rows.select((c) => F.posexplode(F.split(same(c.Item), "e"))).count()).toBe(3);
-    expect(warnings).toEqual([expect.stringContaining("twice for each row")]);
   });
 
   it.each(["lpad(b, 3)", "rpad(b, 3)", "overlay(b, b, 2)"])("refuses bytes in %s", async (call) => {

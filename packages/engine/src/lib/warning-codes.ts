@@ -48,7 +48,7 @@ export const WARNINGS = {
   PARTITIONS_KEPT: { kind: "loss", doc: "`overwritePartitions` keeps the old rows of partitions that got no new ones. To empty them, use `overwrite` or `replaceWhere`." },
   PARTITIONS_EMPTIED: { kind: "loss", doc: "`INSERT OVERWRITE` or `insertInto` empties partitions that got no new rows. To keep them, set the session's `partitionOverwriteMode` to `dynamic`. To empty them, use the mode `overwrite` of `saveAsTable`." },
   TABLE_METADATA_DAMAGED: { kind: "error", doc: "A snapshot has fewer files than its summary says. Repair the table, or read an earlier snapshot." },
-  SQL_FUNCTION_CALLS: { kind: "loss", doc: "`posexplode` in SQL text calls a JavaScript function twice, or seeded draws may differ between actions. Make the result a column first." },
+  SQL_FUNCTION_CALLS: { kind: "loss", doc: "Seeded draws in a SELECT with a join, a grouping or a window may differ between actions. Make them a column first." },
   DEFAULT_IGNORED: { kind: "error", doc: "A null would stay null despite a default. For `fillna`, whose error cannot be lowered, cast the column or pass a `subset`. For a `udf`, state `passNulls`." },
   OPERATOR_IGNORED: { kind: "loss", doc: "A helper applies an operator such as `??` to a column, where it has no effect. Use `coalesce`, `or` or `when`." },
   METRIC_UNDEFINED: { kind: "error", doc: "A metric lacks the rows of one class, is not finite for any candidate, or means another class in each fold. In `crossValidator`, set `stratifyCol`, or index the labels first." },

@@ -1,12 +1,12 @@
 /** The frames of those DataFrame methods that keep, compute or rename columns. */
 
 import { VolleyError } from "volley";
-import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
+import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { exactCast } from "../execution/saved-columns.js";
 import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
-import { repeatedListsIn, replaceNode } from "../expression/repeated-lists.js";
+import { LIST_COLUMN, mayDiffer, repeatedListsIn, replaceNode } from "../expression/repeated-lists.js";
 import type { Scope } from "../frame/columns.js";
 import {
   columnNode,
@@ -28,8 +28,6 @@ import { containsMap } from "../spark/ordering.js";
 import { type Field, isInteger } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Column } from "./column.js";
-
-const LIST_COLUMN = `${GENERATED_PREFIX}list`;
 
 /** The names of a DataFrame's columns, or undefined if only an action can find them. */
 export type Names = readonly string[] | undefined;
@@ -64,8 +62,7 @@ export async function withBoundItems(
 ): Promise<Frame> {
   const [list] = columns.flatMap(([, { node }]) => repeatedListsIn(node));
   const value = list && (await builder.bind(list, scopeOf(input)));
-  if (value === undefined || !hasTrait(factsOf(value), "udf", "random", "draw"))
-    return use(input, await bindItems(columns, input, builder));
+  if (value === undefined || !mayDiffer(factsOf(value))) return use(input, await bindItems(columns, input, builder));
   const rows = project(input, [...itemsOf(input), { name: LIST_COLUMN, value }]);
   const stored: Expression = { kind: "name", name: LIST_COLUMN };
   const result = use(rows, await bindItems(columns, rows, builder, (node) => replaceNode(node, list, stored)));

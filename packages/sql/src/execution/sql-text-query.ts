@@ -6,7 +6,7 @@ import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { factsOfText } from "../expression/facts.js";
-import { checkRepeatedLists } from "../expression/repeated-lists.js";
+import { checkRepeatedLists, withProjectedLists } from "../expression/repeated-lists.js";
 import { withUserFunctions } from "../expression/user-calls.js";
 import { itemsOf } from "../frame/columns.js";
 import { project, withPlainNames } from "../frame/merge.js";
@@ -117,7 +117,8 @@ export async function resolveTree(
   const frameOf = async (query: QueryTree) => builder.text(tables, await print(query), { tree: query, isSpark });
   const describePart = partDescriber(tables, builder, print);
   if (isSpark) {
-    checkRepeatedLists(bound, builder);
+    bound = withProjectedLists(bound, analyzer.functions);
+    checkRepeatedLists(bound, analyzer.functions);
     await builder.addDraws(factsOfText(bound, analyzer.functions, true));
     const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
     const namesOf = async (part: QueryTree, select: SelectTree) =>

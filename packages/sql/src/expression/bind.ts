@@ -25,7 +25,7 @@ export async function bind(node: Expression, scope: Names, builder: Binder): Pro
     case "call":
     case "window": {
       const bound = { ...node, operands: await bindAll(node.operands) };
-      if (node.name === "repeated_list") checkRepeatedList(factsOf(bound), builder);
+      if (node.name === "repeated_list") checkRepeatedList(factsOf(bound));
       return bound;
     }
     case "template":

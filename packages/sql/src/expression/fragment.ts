@@ -63,7 +63,7 @@ export async function bindText(
   }
   const sql = await printSparkQuery(await withSparkClauses(selectTree(item), analyzer.functions), analyzer);
   const fragment = { kind: "fragment", ...atMarkers(sql, operands.map(inBrackets)), facts } as const;
-  checkRepeatedLists(item, builder);
+  checkRepeatedLists(item, builder.action.analyzer.functions);
   return fragment;
 }
 

@@ -1,11 +1,27 @@
 /** `posexplode` evaluates its list once for the positions and once for the elements, so both must give the same list. */
 
 import { VolleyError } from "volley";
-import { findAll, isExpression } from "../logical/syntax-tree.js";
+import { GENERATED_PREFIX } from "../base/sql-text.js";
+import {
+  columnReference,
+  type ExpressionTree,
+  type FunctionCatalog,
+  findAll,
+  groupsByAll,
+  isExpression,
+  isSelect,
+  type QueryTree,
+  rewrite,
+  rewriteChildren,
+  selectTree,
+} from "../logical/syntax-tree.js";
+import { isJoin, STAR } from "../spark/text/clauses.js";
 import { operationIn } from "../spark/text/placeholders.js";
-import type { Binder } from "./binder.js";
 import { type Facts, factsOfText, hasTrait } from "./facts.js";
 import type { Expression } from "./node.js";
+
+/** The column of the input that holds a list which may differ. */
+export const LIST_COLUMN = `${GENERATED_PREFIX}list`;
 
 /** Returns the lists of the calls of `posexplode` in an expression. */
 export function repeatedListsIn(node: Expression): readonly Expression[] {
@@ -20,24 +36,63 @@ export function replaceNode(node: Expression, old: Expression | undefined, repla
   return { ...node, operands: node.operands.map((operand) => replaceNode(operand, old, replacement)) };
 }
 
+/** Whether a list could differ the second time. Only the user knows whether a JavaScript function is random. */
+export function mayDiffer(facts: Facts): boolean {
+  return hasTrait(facts, "udf", "random", "draw");
+}
+
 /**
- * Checks a list by its facts. Only the user knows whether a JavaScript function is random.
+ * Checks a list that has not become a column of the input.
  *
  * @throws SQL_UNSUPPORTED
  */
-export function checkRepeatedList(facts: Facts, builder: Binder): void {
-  if (hasTrait(facts, "random", "draw"))
-    throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot take a random list. Make it a column first");
-  if (hasTrait(facts, "udf"))
-    builder.warn(
-      "SQL_FUNCTION_CALLS",
-      "posexplode calls the JavaScript function in its list twice for each row, and its rows are wrong if the results differ. " +
-        "Make the list a column first.",
-    );
+export function checkRepeatedList(facts: Facts): void {
+  if (!mayDiffer(facts)) return;
+  throw new VolleyError(
+    "SQL_UNSUPPORTED",
+    "posexplode cannot take a random list, or one from a JavaScript function, in this place. Make it a column first",
+  );
 }
 
 /** Checks each such list in the syntax tree of Spark's SQL. */
-export function checkRepeatedLists(tree: object, builder: Binder): void {
-  const lists = findAll(tree, isExpression).filter((node) => operationIn(node) === "repeated_list");
-  checkRepeatedList(factsOfText(lists, builder.action.analyzer.functions, true), builder);
+export function checkRepeatedLists(tree: object, functions: FunctionCatalog): void {
+  checkRepeatedList(factsOfText(findAll(tree, isExpression).filter(isRepeatedList), functions, true));
+}
+
+const isRepeatedList = (node: ExpressionTree) => operationIn(node) === "repeated_list";
+
+/**
+ * Makes each list that may differ a column of a subquery, in the syntax tree of Spark's SQL. That subquery would hide the
+ * tables of a join, and the column would be in no group, so those queries stay as they are.
+ */
+export function withProjectedLists(tree: QueryTree, functions: FunctionCatalog): QueryTree {
+  const replace = (node: object): object | undefined => {
+    if (!isSelect(node)) return undefined;
+    const select = rewriteChildren(node, replace);
+    const { select_list: items, from_table: from, where_clause } = select;
+    const at = items.findIndex((item) => findAll(item, isExpression).some(isRepeatedList));
+    const list = findAll(items[at], isExpression).find(isRepeatedList)?.arguments?.[1]?.expression;
+    if (list === undefined || !mayDiffer(factsOfText(list, functions, true))) return select;
+    const facts = factsOfText(items, functions, true);
+    const isGrouped = select.group_expressions.length > 0 || groupsByAll(select) || hasTrait(facts, "aggregate");
+    if (isGrouped || isJoin(from) || items[at]?.function_name !== "unnest") return select;
+
+    const shape = shapeOf(list);
+    const useColumn = (part: object) =>
+      isExpression(part) && shapeOf(part) === shape ? columnReference(LIST_COLUMN) : undefined;
+    const outer = items.map((item, index) => {
+      if (item.class === "STAR") return { ...item, exclude_list: [...(item.exclude_list ?? []), LIST_COLUMN] };
+      // The positions and the elements are two items in a row.
+      return index === at || index === at + 1 ? rewrite(item, useColumn) : item;
+    });
+    const inner = [...(from.type === "EMPTY" ? [] : [STAR]), { ...list, alias: LIST_COLUMN }];
+    const subquery = { node: { ...selectTree(STAR, from), select_list: inner, where_clause } };
+    const table = { type: "SUBQUERY", alias: from.alias || from.table_name || "", sample: null, subquery };
+    return { ...select, select_list: outer, from_table: table, where_clause: null };
+  };
+  return rewrite(tree, replace);
+}
+
+function shapeOf(node: ExpressionTree): string {
+  return JSON.stringify(node, (key, value) => (key.startsWith("query_location") ? undefined : value));
 }
