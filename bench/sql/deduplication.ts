@@ -35,12 +35,15 @@ try {
     const inputs = { "a scan": events, "a join": events.join(session.range(7).toDF("day"), "day") };
     for (const [after, rows] of Object.entries(inputs) as [string, F.DataFrame][]) {
       const window = F.Window.partitionBy(F.col("k")).orderBy(F.col("day"));
+      const numbered = rows.withColumn("n", () => F.rowNumber().over(window));
+      const baselineNumbered = session.sql`select *, row_number() over (partition by k order by day) n from ${rows}`;
+      const firstRows = [numbered, baselineNumbered].map((frame) =>
+        (frame as F.DataFrame).where(() => F.col("n").eq(1)),
+      );
       const pairs = {
         dropDuplicates: [rows.dropDuplicates("k"), session.sql`select distinct on (k) * from ${rows}`],
-        row_number: [
-          rows.withColumn("n", () => F.rowNumber().over(window)).where(() => F.col("n").eq(1)),
-          session.sql`from (select *, row_number() over (partition by k order by day) n from ${rows}) where n = 1`,
-        ],
+        row_number: firstRows,
+        "row_number of two columns": firstRows.map((frame) => frame.select("k", "i")),
       } as Record<string, unknown> as Record<string, [F.DataFrame, F.DataFrame]>;
       for (const [method, [stable, arbitrary]] of Object.entries(pairs)) {
         const baseline = await cpuSeconds(arbitrary);

@@ -258,7 +258,7 @@ describe("bad files", () => {
 it("writes the same partition directories as an RDD", async () => {
   const [fromSql, fromRdd] = [join(directory, "keys-of-sql"), join(directory, "keys-of-rdd")];
   const rows = [
-    { id: 1, name: "" },
+    { id: 1, name: null },
     { id: 2, name: "Inc." },
   ];
   await session.createDataFrame(rows).write.parquet(fromSql, { partitionBy: ["name"] });

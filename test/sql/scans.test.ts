@@ -9,7 +9,7 @@ import { VolleyContext } from "volley";
 import type { QueryStage } from "volley/extend";
 import { SqlSession, udf } from "volley/sql";
 import { z } from "zod";
-import { warningsOf } from "../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 import { actualRows, comparable, expectedRows } from "./oracle.ts";
 
@@ -192,7 +192,7 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     expect((await errorOf(session.sql("select z from mixed").collect())).message).toContain("mergeSchema");
   });
 
-  it("warns of the fields that only later files have", async () => {
+  it("reports the fields that only later files have", async () => {
     const path = pathOf(`added-${name}`);
     mkdirSync(path);
     await duckDb.run(`COPY (SELECT 1 x, [{a: 1}] s) TO '${path}/0.parquet';
@@ -200,8 +200,10 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     const warnings = warningsOf(vc);
     await session.read.parquet(path, { mergeSchema: true }).collect();
     expect(warnings).toEqual([]);
-    await session.read.parquet(path).collect();
-    expect(warnings).toEqual([expect.stringContaining(`ignores "s[].${name}_field", "${name}_column"`)]);
+    const ignored = `ignores "s[].${name}_field", "${name}_column"`;
+    await expectRefusal("COLUMNS_LEFT_OUT", session.read.parquet(path).collect(), ignored);
+    await session.read.parquet(path).select("x").collect();
+    expect(warnings).toEqual([expect.stringContaining(ignored)]);
   });
 
   it("carries VARIANT values through scans, exchanges and caches", async () => {

@@ -21,7 +21,7 @@ import {
   Window,
 } from "volley/sql";
 import { z } from "zod";
-import { warningsOf, warningWith } from "../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../kit/warnings.ts";
 import { errorOf, startFixture } from "./fixture.ts";
 
 const { vc } = await startFixture();
@@ -47,14 +47,18 @@ describe.each(["auto", "always"] as const)("with distribute: %s", (distribute) =
       .fillna(0.5, { subset: ["pay", "city"] })
       .collect();
     expect(warnings).toEqual([]);
-    expect(await staff.fillna(0.5).fillna("?").collect()).toEqual(
-      STAFF.map((row) => ({ ...row, city: row.city ?? "?", pay: row.pay || 0.5 })),
-    );
-    expect(warnings).toContainEqual(warningWith("DEFAULT_IGNORED", 'fillna skips the INTEGER column "boss"'));
+    expect(
+      await staff
+        .fillna(0.5, { subset: ["id", "pay"] })
+        .fillna("?")
+        .collect(),
+    ).toEqual(STAFF.map((row) => ({ ...row, city: row.city ?? "?", pay: row.pay || 0.5 })));
+    await expectRefusal("DEFAULT_IGNORED", staff.fillna(0.5).collect(), 'the INTEGER column "boss"');
     expect((await staff.fillna({ boss: 0 }).collect()).map(({ boss }) => boss + 1)).toEqual([1, 2, 2, 1, 4]);
     expect((await errorOf(staff.fillna({ boss: 0.5 }).count())).message).toContain("cannot hold 0.5");
     const narrow = session.sql`select null::tinyint a, null::decimal(3, 1) b, null::usmallint c`;
-    expect(await narrow.fillna(999).first()).toEqual({ a: null, b: null, c: 999 });
+    for (const name of ["a", "b"]) await expectRefusal("DEFAULT_IGNORED", narrow.select(name).fillna(999).first());
+    expect(await narrow.select("c").fillna(999).first()).toEqual({ c: 999 });
     const ids = async (options?: Parameters<typeof staff.dropna>[0]) =>
       (await staff.dropna(options).collect()).map(({ id }) => id);
     expect(await ids()).toEqual([5]);

@@ -52,10 +52,12 @@ const Money = z.string().meta({ decimal: { precision: 24, scale: 2 } });
 
 describe.each(FORMATS)("%s that DuckDB wrote", (format) => {
   it("has the values that the schema decides, by name", async () => {
+    // A session reads text without a zone in its own, and an RDD in UTC.
+    const zone = format === "parquet" ? "" : "|| 'T00:00:00Z'";
     const path = await writtenByDuckDb(
       `SELECT 'unused' AS other, i::INTEGER AS n, 9007199254740993 + i AS big, i AS count, i / 4 AS ratio,
          ${format === "json" ? "(12345678901234567890.25 + i)::VARCHAR" : "(12345678901234567890.25 + i)::DECIMAL(24, 2)"} AS price,
-         i % 2 = 0 AS even, DATE '2026-01-05' + i::INTEGER AS day, TIMESTAMPTZ '2026-01-05 10:30:00.123+01' AS "at",
+         i % 2 = 0 AS even, (DATE '2026-01-05' + i::INTEGER) ${zone} AS day, TIMESTAMPTZ '2026-01-05 10:30:00.123+01' AS "at",
          ['new', 'paid'][i % 2 + 1] AS status, CASE WHEN i % 3 > 0 THEN 'a,"b"' || chr(10) || i END AS note,
          nullif(i, 0) AS nullable, nullif(i, 0) AS filled, i || ' kg' AS weight
        FROM range(600) t(i)`,
@@ -194,9 +196,9 @@ describe("files that others wrote", () => {
   });
 
   it("filters by the directory if its key is also a column of the files", async () => {
-    file("stored/day=monday/a.csv", "id,day\n1,sunday\n");
+    file("stored/day=monday/a.csv", "id,day\n1,\n");
     const { frame } = readers("csv", join(directory, "stored"), { schema: z.object({ id: z.int(), day: z.string() }) });
-    expect(await frame.where((c) => c.day.eq("sunday")).count()).toBe(0);
+    expect(await frame.where((c) => c.day.eq("")).count()).toBe(0);
     expect(await frame.where((c) => c.day.eq("monday")).collect()).toEqual([{ id: 1, day: "monday" }]);
   });
 
@@ -343,7 +345,8 @@ it("warns once if a reader and a writer run the same transform", async () => {
   const rows = vc.csvFile(file("dollars.csv", "cents\n2\n"), { schema });
   await rows.saveAsJsonFile(join(directory, "once"), { schema: z.object({ cents: z.number() }) });
   expect(warnings).toEqual([]);
-  await rows.saveAsJsonFile(join(directory, "twice"), { schema: schema.extend({ note: z.string().optional() }) });
+  const derived = schema.extend({ note: z.string().optional() });
+  await vc.parallelize([{ cents: 2 }]).saveAsJsonFile(join(directory, "twice"), { schema: derived });
   vc.jsonFile(join(directory, "twice"), { schema });
   expect(warnings).toEqual([warningWith("TRANSFORM_SHARED", /field "cents".*runs twice/)]);
 });

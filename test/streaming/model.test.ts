@@ -28,7 +28,8 @@ import {
   SINKS,
 } from "./model.ts";
 
-const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1 });
+// The keys have many types, so the first few of a join's two sides may have none in common.
+const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1, warnings: { TYPES_DIFFER: "warn" } });
 const newDirectory = temporaryDirectories();
 const seeds = chooseSeeds("1-6");
 let session: SqlSession;

@@ -16,7 +16,7 @@ import {
   type TableChange,
   tableOf,
 } from "volley/streaming";
-import { warningsOf, warningWith } from "../kit/warnings.ts";
+import { expectRefusal, warningsOf, warningWith } from "../kit/warnings.ts";
 import { AVAILABLE_NOW, addFile, allRows, feed, sharedContext, sorted, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
@@ -181,7 +181,7 @@ it.each<[unknown, unknown, string | undefined]>([
   [{ id: [1] }, { id: [1n] }, "type { id: [number] } with keys of the type { id: [bigint] }"],
   [{ a: 1, b: "x" }, { b: "y", a: 2 }, undefined],
   [[1, null], [1, "x"], undefined],
-])("joins of the keys %o and %o warn if their types differ", async (left, right, message) => {
+])("joins of the keys %o and %o fail if their types differ", async (left, right, message) => {
   const warnings = warningsOf(context());
   const key = (row: unknown) => row;
   const timed = (row: unknown) => rowsOf(row).withWatermark(() => 0, 0);
@@ -193,9 +193,11 @@ it.each<[unknown, unknown, string | undefined]>([
     ),
     timed(left).join(timed(right), { leftKey: key, rightKey: key, before: 1, after: 1 }),
   ];
-  for (const join of joins)
-    await (await join.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
-  expect(warnings).toEqual(message === undefined ? [] : joins.map(() => expect.stringContaining(message)));
+  for (const join of joins) {
+    const ended = (await join.writeStream({ sink: memorySink(), trigger: AVAILABLE_NOW })).awaitTermination();
+    await (message === undefined ? ended : expectRefusal("TYPES_DIFFER", ended, message));
+  }
+  expect(warnings).toEqual([]);
 });
 
 it("warns if skipBatch leaves a table incomplete, and fails if an added join does", async () => {

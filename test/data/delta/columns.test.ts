@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, fileSource, memorySink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
-import { asPrinted, warningWith } from "../../kit/warnings.ts";
+import { asPrinted, expectRefusal, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { actionsOf } from "./kit.ts";
 
@@ -101,7 +101,9 @@ it("a field without a type is text without mergeSchema, and has no column with i
   expect(warnings.filter((text) => text.includes(plain))).toEqual([
     expect.stringMatching(/"discount".*schema.*mergeSchema/),
   ]);
-  await rdd({ id: 1, discount: null, tags: [] }).saveAsDeltaTable(merged, { mergeSchema: true });
+  const save = (tags: object) => rdd({ id: 1, discount: null, tags }).saveAsDeltaTable(merged, { mergeSchema: true });
+  await expectRefusal("VALUE_BECOMES_NULL", save([]), '"tags" has no column yet');
+  await save({});
   expect(await read(merged)).toEqual([{ id: 1 }]);
   expect(warnings).toContainEqual(expect.stringMatching(/"tags" has no column yet/));
 });

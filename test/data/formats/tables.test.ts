@@ -6,6 +6,7 @@ import { afterAll, describe, expect, it } from "vitest";
 import type { RDD, SaveMode } from "volley";
 import { SqlSession } from "volley/sql";
 import { z } from "zod";
+import { expectRefusal } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "./kit.ts";
 
 const { vc, newPath, put } = await startFixture();
@@ -220,11 +221,11 @@ describe.each(savers("parquet"))("a table (%s)", (_, save) => {
     expect(await contents(table)).toEqual(["INTEGER 1 | BIGINT 7 | VARCHAR a", "INTEGER 2 | BIGINT 8 | VARCHAR b"]);
   });
 
-  it("stores an empty partition value as Spark does", async () => {
+  it("refuses an empty partition value, and stores null as Spark does", async () => {
     const table = newPath();
-    await save([{ shop: "", id: 1 }], table, "append", ["shop"]);
+    await expectRefusal("VALUE_BECOMES_NULL", save([{ shop: "", id: 1 }], table, "append", ["shop"]), "value || null");
+    await save([{ shop: null, id: 1 }], table, "append", ["shop"]);
     expect(readdirSync(table)).toEqual(["_SUCCESS", "shop=__HIVE_DEFAULT_PARTITION__"]);
-    expect(warnings).toEqual([expect.stringContaining("an empty string is saved as null")]);
   });
 });
 
@@ -304,7 +305,7 @@ it("a backfill spells a Date as the table does", async () => {
 });
 
 it.each([
-  ["", ""],
+  ["", null],
   ["NULL", null],
   ["True", true],
 ])("a backfill does not duplicate the partition k=%s of another writer", async (text, k) => {
@@ -322,7 +323,8 @@ it("a backfill does not repeat the rows of an empty partition value in the null 
     mkdirSync(directory, { recursive: true });
     await copy("select 1 id", "", `${directory}/data.parquet`);
   }
-  const save = vc.parquetFile(table).saveAsParquetFile(table, { mode: "overwritePartitions" });
+  const rows = vc.parquetFile(table).map((row) => ({ ...row, k: row["k"] || null }));
+  const save = rows.saveAsParquetFile(table, { mode: "overwritePartitions" });
   await expect(save).rejects.toThrow("spell the same value differently");
 });
 

@@ -34,7 +34,7 @@ const onlyOslo = z.object({ city: z.literal("Oslo"), note: z.string().nullable()
 /** Returns the names in the error of a call with an unknown option. */
 async function optionsOf(call: (options: object) => unknown): Promise<string[]> {
   const { message } = await errorOf(() => call({ unknown: 1 }));
-  const ofStreams = ["format", "maxFilesPerTrigger", "ignoreMissingFiles"];
+  const ofStreams = ["format", "maxFilesPerTrigger", "ignoreMissingFiles", "grownFiles", "changelog"];
   return /valid options are (.*)/
     .exec(message)![1]!
     .split(", ")

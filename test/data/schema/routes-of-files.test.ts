@@ -240,8 +240,6 @@ describe("a reading that can surprise has one warning", () => {
     ["such as _export.csv", () => vc.csvFile(directoryOf({ "_export.csv": "id\n1\n" })).count()],
     ["such as _b.csv", () => session.read.csv(directoryOf({ "a.csv": "id\n1\n", "_b.csv": "id\n2\n" })).count()],
     ['is named "ID"', () => vc.csvFile(fileOf("csv", "ID,b\n1,2\n"), { schema: optionalId }).count()],
-    ['"2026-01-05 01:00" in the column "at"', () => inNewYork("csv", "at\n2026-01-05 01:00\n")],
-    ['"2026-01-05" in the column "at"', () => inNewYork("json", '{"at":"2026-01-05"}\n')],
   ])("%s", async (words, read) => {
     const warnings = warningsOf(vc);
     await read();
@@ -253,6 +251,7 @@ describe("a reading that can surprise has one warning", () => {
     await csv("id,discount,country\n1,,NA\n2,,DE\n", { dateFormat: "%Y%m%d" });
     await session.read.csv(directoryOf({ "rate=1.0/a.csv": "id\n1\n", "rate=1.0/_notes.txt": "" })).count();
     await inNewYork("csv", "at\n2026-01-05 01:00-05:00\n");
+    await inNewYork("json", '{"at":"2026-01-05"}\n');
     expect(warnings).toEqual([]);
   });
 });
@@ -292,7 +291,7 @@ describe("a header states the names", () => {
   });
 });
 
-describe.each(["csv", "json", "parquet"] as const)("a directory wins over a column of a %s file", (format) => {
+describe.each(["csv", "json", "parquet"] as const)("a directory stands for the like column of a %s file", (format) => {
   const schemaOf = (key: string) => z.object({ item: z.string(), [key]: z.int() });
   const readers: Record<string, (path: string, key: string) => { first(): Promise<unknown> }> = {
     rdd: (path) => vc[`${format as "csv"}File`](path),
@@ -310,7 +309,7 @@ describe.each(["csv", "json", "parquet"] as const)("a directory wins over a colu
     mkdirSync(join(table, `${key}=2`), { recursive: true });
     for (const name of ["a", "b"])
       await session
-        .createDataFrame([{ item: "tea", [key]: 1 }])
+        .createDataFrame([{ item: "tea", [key]: 2 }])
         .write[format](join(table, `${key}=2`, `${name}.${format}`), { singleFile: true });
     const warnings = warningsOf(vc);
     expect(Number(Object(await read(table, key).first())[key])).toBe(2);

@@ -132,12 +132,13 @@ it("z.date() reads a time without a zone in that of the session", async () => {
     "2026-10-25T02:30:00",
     "2026-10-25T03:30:00",
     "2026-03-29T02:30:00",
+    "2026-01-05",
   ];
   const lines = times.map((at) => JSON.stringify({ at }));
   const directory = directoryWith({ "a.csv": `at\n${times.join("\n")}`, "a.json": lines.join("\n") });
-  const expected = ["07-01T10:00", "07-01T12:00", "10-25T00:30", "10-25T02:30", "03-29T01:30"];
+  const expected = ["07-01T10:00", "07-01T12:00", "10-25T00:30", "10-25T02:30", "03-29T01:30", "01-04T23:00"];
   for (const format of ["csv", "json"] as const) {
-    const rows = await local.read[format](join(directory, `a.${format}`), {
+    const rows = await local.read[format as "csv"](join(directory, `a.${format}`), {
       schema: z.object({ at: z.date() }),
     }).collect();
     expect(rows).toEqual(expected.map((time) => ({ at: new Date(`2026-${time}Z`) })));
@@ -257,8 +258,22 @@ describe("key=value directories", () => {
     parquet: (value: string) => parquetFiles({ "day=02024/a.parquet": `select 1 as n, '${value}' as day` }),
   };
 
+  it("replace other values once that error is lowered", async () => {
+    await using vc = await VolleyContext.create({
+      master: "local[1]",
+      warnings: { DIRECTORY_DIFFERS: "ignore" },
+      logLevel: "silent",
+    });
+    const { read } = await SqlSession.create(vc);
+    for (const format of ["csv", "json", "parquet"] as const) {
+      const path = await FILES[format]("1999");
+      for (const rows of [vc[`${format as "csv"}File`](path), read[format as "csv"](path)])
+        expect(Number(Object(await rows.first()).day)).toBe(2024);
+    }
+  });
+
   it.each(["csv", "json", "parquet"] as const)("do not replace other values in %s", async (format) => {
-    const readers = (path: string) => [shared.vc[`${format}File`](path), session.read[format](path)];
+    const readers = (path: string) => [shared.vc[`${format}File`](path), session.read[format as "csv"](path)];
     const path = await FILES[format]("2024-03-01");
     for (const rows of readers(path)) await expectRefusal("DIRECTORY_DIFFERS", rows.collect(), "directory itself");
     expect(await shared.vc[`${format}File`](join(path, "day=02024")).collect()).toMatchObject([{ day: "2024-03-01" }]);

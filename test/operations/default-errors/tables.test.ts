@@ -232,6 +232,10 @@ describe("keys of different types", () => {
       shared.vc.parallelize<[unknown, string]>([["1", "b"]]),
     ];
     await expectRefusal("TYPES_DIFFER", left.join(right).collect(), "String(id)");
+    const path = newPath();
+    await left.saveAsObjectFile(path);
+    await expectRefusal("TYPES_DIFFER", left.join(right).saveAsObjectFile(path, { mode: "overwrite" }));
+    expect(await shared.vc.objectFile(path).collect()).toEqual([[1, "a"]]);
     const converted = left.map(([id, value]): [unknown, string] => [String(id), value]);
     expect(await converted.join(right).collect()).toEqual([["1", ["a", "b"]]]);
   });
@@ -295,6 +299,18 @@ describe("defaults", () => {
       (n: number | null) => n!.valueOf() ?? 0,
     ])
       expect(await apply(f)).toEqual([1, null]);
+  });
+
+  it("?? after the argument of a helper is only advice", async () => {
+    const warnings = warningsOf(shared.vc);
+    const orZero = (value?: F.Column<number | null>) => value ?? F.lit(0);
+    expect(
+      await column(
+        rows().select((c) => ({ n: orZero(c.n) })),
+        "n",
+      ),
+    ).toEqual([1, null]);
+    expect(warnings).toEqual([warningWith("OPERATOR_IGNORED", "coalesce")]);
   });
 
   it("&& between two captured columns is refused, but not after a flag", async () => {

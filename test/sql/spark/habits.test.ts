@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { describe, expect, expectTypeOf, it, vi } from "vitest";
 import * as F from "volley/sql";
 import { z } from "zod";
-import { warningsOf, warningWith } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf, warningWith } from "../../kit/warnings.ts";
 import { errorOf, startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -136,8 +136,13 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
       "select [{a: 1}] union all select [{a: '1'}]",
     ];
     for (const text of [...mixed, ...onlyDuckDb]) {
-      await session.sql(text).collect();
-      expect(warnings.splice(0), text).toEqual([warningWith("TYPES_DIFFER", "Cast one of them")]);
+      const rows = session.sql(text).collect();
+      if (!text.includes("select '9'")) {
+        await expectRefusal("TYPES_DIFFER", rows, "Cast one of them");
+        continue;
+      }
+      await rows;
+      expect(warnings.splice(0), text).toEqual([warningWith("COLUMN_BECOMES_TEXT", "Cast one of them")]);
     }
     for (const text of mixed)
       expect(await errorOf(session.sparkSql(text).collect()), text).toMatchObject({

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as F from "volley/sql";
-import { warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 import { startFixture } from "../fixture.ts";
 
 const { vc, directory } = await startFixture();
@@ -206,10 +206,9 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
     await expect(session.sparkSql(`select ${call} from (select unhex('c3a9') b)`).first()).rejects.toThrow("BLOB");
   });
 
-  it("warns of a day that a Date cannot hold", async () => {
-    const warnings = warningsOf(vc);
-    await session.sparkSql(`select make_date(300000, 1, 1) as day_${distribute}`).collect();
-    expect(warnings).toEqual([expect.stringContaining("outside the range of a Date")]);
+  it("refuses a day that a Date cannot hold", async () => {
+    const days = session.sparkSql("select make_date(300000, 1, 1) as day");
+    await expectRefusal("VALUE_OUT_OF_RANGE", days.collect(), "outside the range of a Date");
   });
 
   it("concatenates lists", async () => {

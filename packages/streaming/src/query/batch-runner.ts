@@ -304,7 +304,8 @@ export class BatchRunner {
       this.#parts.warn(
         "TYPES_DIFFER",
         `compares keys of the type ${left[0]} with keys of the type ${right[0]} in ${site}, and those never match. ` +
-          "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint",
+          "Convert the keys of one side. A Kafka key is bytes unless it has a format, and a 64-bit integer is a bigint. " +
+          'If both sides have keys of several types, give the context the option warnings: { TYPES_DIFFER: "warn" }',
       );
     }
   }
