@@ -17,7 +17,7 @@ function write(name: string, text: string): string {
 it.each([
   ["csv", "9", "120.5", "DOUBLE", 120.5],
   ["csv", "9", "10000000000000000001", "HUGEINT", 10000000000000000001n],
-  ["csv", "9007199254740993", "0.5", "DECIMAL(38,18)", expect.anything()],
+  ["csv", "-9007199254740993", "0.5", "DECIMAL(38,18)", 0.5],
   ["csv", "2024-01-01", "2024-01-01 10:00:00", "TIMESTAMP", new Date("2024-01-01T10:00Z")],
   ["csv", "9", "many", "VARCHAR", "many"],
   [

@@ -147,5 +147,6 @@ it("keeps the values and types of every DuckDB type through an exchange", async 
   const expected = (await duckDb.runAndReadAll(`${asText} (${sql}) order by bool`)).getRowObjects();
   exchanged.createOrReplaceTempView("exchanged");
   expect(await sessions.broadcast.sql(`${asText} exchanged order by bool`).collect()).toEqual(expected);
-  expect(await exchanged.collect({ bigints: true })).toHaveLength(3);
+  await expect(exchanged.collect({ bigints: true })).rejects.toMatchObject({ code: "VALUE_OUT_OF_RANGE" });
+  expect(await exchanged.drop("date").collect({ bigints: true })).toHaveLength(3);
 });

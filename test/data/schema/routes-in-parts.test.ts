@@ -13,7 +13,8 @@ import { startFixture } from "../formats/kit.ts";
 
 const SEEDS = chooseSeeds("1-5");
 
-const { vc, newPath } = await startFixture();
+// The programs may write an empty list before its field has a column. See `essence`.
+const { vc, newPath } = await startFixture({ master: "local[2]", warnings: { VALUE_BECOMES_NULL: "warn" } });
 const session = await SqlSession.create(vc);
 
 type Row = { id: number; seq: number; op?: "delete" } & Record<string, unknown>;

@@ -23,6 +23,7 @@ import {
   tableOf,
   type WriteStreamOptions,
 } from "volley/streaming";
+import { z } from "zod";
 import { expectRefusal, warningsOf, warningWith } from "../../kit/warnings.ts";
 import {
   AVAILABLE_NOW,
@@ -339,6 +340,15 @@ it("a join of keys of different types fails before its first commit", async () =
   const joined = (key: (id: number) => unknown) => run(orders.join(customers, { key }), { checkpointLocation });
   await expectRefusal("TYPES_DIFFER", joined(Number), "Convert the keys of one side");
   expect(await joined(String)).toEqual([[7, "7"]]);
+});
+
+it("an empty list that a table would store as null waits for a sink with a schema", async () => {
+  const [orders, table, checkpointLocation] = [read(sourceOf({ id: 1, tags: [] })), newDirectory(), newDirectory()];
+  const save = (options: object) =>
+    run(orders, { sink: deltaSink(table, { mergeSchema: true, ...options }), checkpointLocation });
+  await expectRefusal("VALUE_BECOMES_NULL", save({}), "has a schema");
+  await save({ schema: z.object({ id: z.number(), tags: z.array(z.string()) }) });
+  expect(await context().deltaTable(table).collect()).toEqual([{ id: 1, tags: [] }]);
 });
 
 describe("tableOf", () => {

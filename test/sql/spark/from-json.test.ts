@@ -30,7 +30,7 @@ const DIFFERENCES: readonly (readonly [string, RegExp, string | null])[] = [
   ["v string", / -Infinity/, withV('"-Infinity"')],
   ["v string", /"k": 1.50/, withV(JSON.stringify('{"k":1.50,"l":"é"}'))],
   ["v date", /"\d{5,}"/, NO_V],
-  ["v timestamp", /"(2024|2024-02| 2024-02-29 |2024-02-29 12|19000)"|\d{16}/, NO_V],
+  ["v timestamp", /"(2024|2024-02|2024-02-29 12|19000)"|\d{16}/, NO_V],
   ["v timestamp", /12:34Z/, withV('"2024-02-29T07:34:00.000-05:00"')],
 ];
 /** Spark's FAILFAST reads single quotes, repeated fields and text after the value. Volley's refuses them. */

@@ -69,7 +69,10 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
       ["session.sparkSql('create or replace temp view one as select 1')", "error"],
     ],
   ],
-  "`1 / 0`": [query("1 / 0", "error", "Infinity")],
+  "`1 / 0`": [
+    query("1 / 0", "error", "error"),
+    query("1 / 0", "error", "Infinity", "sql"),
+  ],
   "An index out of range": [query("array(1)[3]", "error", null)],
   "A date minus a date": [query("cast(date '2024-01-03' - date '2024-01-01' as int)", 2, "error")],
   "JSON that is malformed, or does not fit the schema of `from_json`": [
@@ -82,7 +85,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "`upper` of a ligature, such as `ﬁ`": [query("upper('ﬁ')", "FI", "ﬁ")],
   "Regular expressions": [
     query("regexp_replace('ab', 'b*', '-')", "-a--", "error"),
-    query("'a\\n' rlike 'a$'", true, false),
+    query("'a\\n' rlike 'a$'", true, true),
     query("'éa' rlike r'\\ba'", false, true),
   ],
   "Loose text as a timestamp, without a pattern": [query("try_cast('2024' as timestamp) is null", false, true)],
@@ -95,7 +98,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "`union`, `intersect`, `except`": [
     [
       ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 2],
-      ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", 1],
+      ["other.select('k', 'b').union(other.select('b', 'k')).distinct().count()", "error"],
     ],
   ],
   "Two `explode` in one `select`": [
@@ -125,7 +128,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "A null argument of a user-defined function": [
     [
       ["df.where(F.udf(lambda b: b is None, 'boolean')('b')).count()", 1],
-      ["df.where((c) => isNull(c.b)).count()", 0],
+      ["df.where((c) => isNull(c.b)).count()", "error"],
     ],
   ],
   "A seeded `sample` or `randomSplit`": [

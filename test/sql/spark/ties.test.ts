@@ -88,7 +88,7 @@ describe.each([
     const grouped = inGroup(0)[0]
       .groupBy("k", "g")
       .agg(() => ({ v: F.max(F.col("v")) }));
-    for (const united of [first.join(keys, "k").union(inGroup(0)[0]), first.union(grouped)] as F.DataFrame[]) {
+    for (const united of [first.join(keys, "k").union(inGroup(0)[0]), first.unionByName(grouped)] as F.DataFrame[]) {
       const kept = await united.dropDuplicates("k").orderBy("k").collect();
       expect(kept.map(({ g }) => g)).toEqual(Array.from({ length: 100 }, (_, k) => (k < 50 ? 2 : 0)));
       expect(await valuesOf(firstRows(united))).toEqual(ascending(kept.map(({ v }) => v)));
