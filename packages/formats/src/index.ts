@@ -53,6 +53,7 @@ export {
 } from "./delta/refresh-record.js";
 /** @internal */
 export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
+export { refuseRoundedDeltaRows } from "./delta/rounded-rows.js";
 /** @internal */
 export { SmallFiles } from "./delta/small-files.js";
 /** @internal */
@@ -106,7 +107,6 @@ export {
 export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
 /** @internal */
 export { planKeyedBatch } from "./save/keyed-batch.js";
-export { refuseRoundedDeltaRows } from "./save/rounded-rows.js";
 /** @internal */
 export { checkDeltaSave, planDeltaBatch, saveAsDeltaTable } from "./save/save-delta.js";
 /** @internal */

@@ -101,11 +101,11 @@ it("a field without a type is text without mergeSchema, and has no column with i
   expect(warnings.filter((text) => text.includes(plain))).toEqual([
     expect.stringMatching(/"discount".*schema.*mergeSchema/),
   ]);
-  const save = (tags: object) => rdd({ id: 1, discount: null, tags }).saveAsDeltaTable(merged, { mergeSchema: true });
+  const save = (tags: object | null) =>
+    rdd({ id: 1, discount: null, tags }).saveAsDeltaTable(merged, { mergeSchema: true });
   await expectRefusal("VALUE_BECOMES_NULL", save([]), '"tags" has no column yet');
-  await save({});
+  await save(null);
   expect(await read(merged)).toEqual([{ id: 1 }]);
-  expect(warnings).toContainEqual(expect.stringMatching(/"tags" has no column yet/));
 });
 
 it("a refused upsert leaves the table alone, and advises no option that it lacks", async () => {

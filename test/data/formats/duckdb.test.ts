@@ -279,8 +279,9 @@ describe.each(["csv", "json", "parquet"] as const)("key=value directories of %s"
   it("are read by DuckDB", async () => {
     const out = newPath();
     const method = ({ csv: "saveAsCsvFile", json: "saveAsJsonFile", parquet: "saveAsParquetFile" } as const)[format];
-    await vc.parallelize(rows, 2)[method](out, { partitionBy: ["year", "key"] });
-    // As in Spark, the empty string becomes null.
+    // No directory can stand for the empty string.
+    const storable = rows.map((row) => ({ ...row, key: row.key || null }));
+    await vc.parallelize(storable, 2)[method](out, { partitionBy: ["year", "key"] });
     const saved = `select id, nullif(key, ''), year from (${expected})`;
     await expectSameRows(`select id, key, year from '${out}/*/*/*.${format}'`, saved);
   });

@@ -3,7 +3,6 @@
 import { type DeltaCommit, type RDD, VolleyError } from "volley";
 import { type Batch, type Planner, postEvent, saveFiles, type TaskOutput } from "volley/extend";
 import { type InputListing, listingsOfRdd } from "volley/internal";
-import { refuseRoundedDeltaRows } from "../save/rounded-rows.js";
 import type { DataFile, TableField } from "../table/table-snapshot.js";
 import { checkpointIfDue } from "./checkpoint.js";
 import {
@@ -21,6 +20,7 @@ import type { FileAction } from "./log-actions.js";
 import { currentVersion, type DeltaTarget, OF_ALL_ROWS, openDelta, tableExists } from "./open-delta.js";
 import { loggedValues } from "./partition-values.js";
 import { type DeltaPlan, planOf } from "./plan-table.js";
+import { refuseRoundedDeltaRows } from "./rounded-rows.js";
 import { accessOf, resolveUri, type TableDefinition } from "./table-log.js";
 import { propertyOf } from "./table-properties.js";
 import type { DeltaCall, WrittenDeltaFile } from "./transaction-types.js";

@@ -4,10 +4,10 @@ import type { RDD } from "volley";
 import { postEvent } from "volley/extend";
 import { nodeOf, roundingReportsOf } from "volley/internal";
 import { containsKind, type Field, type RoundedTarget, roundedColumnProblem } from "volley/schema";
-import { readsOfTable } from "../delta/conflicts.js";
-import type { DeltaPlan } from "../delta/plan-table.js";
 import type { TableType } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
+import { readsOfTable } from "./conflicts.js";
+import type { DeltaPlan } from "./plan-table.js";
 
 export type WrittenColumn = RoundedTarget["columns"][number];
 
