@@ -58,9 +58,10 @@ it.each(["auto", "always"] as const)(
       flights:
         await session.sql`select id, origin, strftime("at", '%Y-%m-%dT%H:%M:%S.%fZ') as "at", leg from flights order by id`.collect(),
       atHubs: await session.table("at_hubs").orderBy("id").collect(),
-      exports: (await session.read.parquet(path("compacted")).orderBy("id").collect()).map(
-        (row) => ({ destination: null, ...row }),
-      ),
+      exports: (await session.read.parquet(path("compacted")).orderBy("id").collect()).map((row) => ({
+        destination: null,
+        ...row,
+      })),
     });
 
     async function orRemedy(step: () => Promise<unknown>, advice: RegExp, remedy: () => Promise<unknown>) {

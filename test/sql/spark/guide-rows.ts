@@ -69,10 +69,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
       ["session.sparkSql('create or replace temp view one as select 1')", "error"],
     ],
   ],
-  "`1 / 0`": [
-    query("1 / 0", "error", "error"),
-    query("1 / 0", "error", "Infinity", "sql"),
-  ],
+  "`1 / 0`": [query("1 / 0", "error", "error"), query("1 / 0", "error", "Infinity", "sql")],
   "An index out of range": [query("array(1)[3]", "error", null)],
   "A date minus a date": [query("cast(date '2024-01-03' - date '2024-01-01' as int)", 2, "error")],
   "JSON that is malformed, or does not fit the schema of `from_json`": [

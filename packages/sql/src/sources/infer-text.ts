@@ -90,7 +90,7 @@ function isExactDouble(text: string): boolean {
 }
 
 /** `text` is an ISO date or timestamp. */
-export function hasZone(text: string): boolean {
+function hasZone(text: string): boolean {
   return /[Z+-]/.test(text.slice(DATE_LENGTH));
 }
 
