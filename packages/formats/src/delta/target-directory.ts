@@ -6,8 +6,8 @@ import { accessOf, LOG_DIRECTORY, type TableAccess } from "./table-log.js";
 import { listRecentLog, type StateDetail } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 
-/** Files that hold no data. */
-const IGNORED = /^\.(DS_Store|gitignore|gitkeep|keep)$/;
+/** Files that hold no data. A drop that was killed may have left its old log in a directory `.dropped-*`. */
+const IGNORED = /^\.(DS_Store|gitignore|gitkeep|keep|dropped-[0-9a-f]{16}.*)$/;
 /** The names that a save gives to the entries of a table's directory. */
 const MAY_BE_OF_SAVE = /^(_temporary$|_delta_log$|part-)|=/;
 
