@@ -15,7 +15,7 @@ import { FlatbufferWriter, type TableField } from "./flatbuffer-writer.js";
 
 /**
  * Increment this, along with the protocol version, for any change that older versions cannot read. Version 2 added
- * dictionary-encoded string columns.
+ * dictionary-encoded string columns. Object files store the version, and every later one must still read their blocks.
  */
 export const BLOCK_FORMAT = 2;
 

@@ -1,5 +1,6 @@
 /**
- * The object file format: a magic number followed by frames. Each frame has a length and a checksum (both little-endian
+ * The object file format: a header followed by frames. The header is a magic number, and the versions of the file and of
+ * its blocks (both little-endian uint16). Each frame has a length and a checksum (both little-endian
  * uint32) and a block. Any valid row round-trips unchanged. Instances of user classes are supported only within one
  * application (checkpoints), and are not allowed in files that outlive it.
  *
@@ -8,6 +9,7 @@
 
 import { readBatches } from "../../columnar/block-reader.js";
 import { BlockWriter } from "../../columnar/block-writer.js";
+import { BLOCK_FORMAT } from "../../columnar/ipc/arrow-schema.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { VolleyError } from "../../lib/errors.js";
 import type { FileSplit, OutputFile, TaskIo } from "../task/task-io.js";
@@ -15,8 +17,10 @@ import { currentScan } from "../task/task-progress.js";
 import { partName } from "../text/text-output.js";
 import { attemptOutputName } from "./output-name.js";
 
-/** "VOLO", then the version of the format. */
-const MAGIC = new Uint8Array([0x56, 0x4f, 0x4c, 0x4f, 1, 0, 0, 0]);
+/** "VOLO" */
+const MAGIC = [0x56, 0x4f, 0x4c, 0x4f];
+const FILE_FORMAT = 1;
+const HEADER = new Uint8Array([...MAGIC, FILE_FORMAT, 0, BLOCK_FORMAT, 0]);
 const FRAME_HEAD_BYTES = 8;
 /** A frame ends at either limit. A reader holds one frame in memory at a time. */
 const FRAME_ROWS = 16_384;
@@ -56,7 +60,7 @@ export class ObjectOutput {
     this.#name = attemptOutputName(partName(io.partition), io.taskId);
     this.#file = io.createOutput(directory, partName(io.partition));
     this.#isLabeled = label !== undefined;
-    this.#file.write(MAGIC);
+    this.#file.write(HEADER);
     if (label !== undefined) this.#writeFrame(new TextEncoder().encode(`${label}/${partName(io.partition)}`));
   }
 
@@ -142,10 +146,7 @@ function* frames(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
 }
 
 function* framesOf(io: TaskIo, split: FileSplit, bytes: ByteSource): Generator<Uint8Array> {
-  const magic = bytes.take(MAGIC.byteLength);
-  if (magic === undefined || magic.some((byte, index) => byte !== MAGIC[index])) {
-    throw new VolleyError("FILE_DAMAGED", `${split.path} was not written by saveAsObjectFile of this version`);
-  }
+  checkHeader(bytes.take(HEADER.byteLength), split.path);
   for (;;) {
     const head = bytes.take(FRAME_HEAD_BYTES);
     if (head === undefined) return;
@@ -157,6 +158,16 @@ function* framesOf(io: TaskIo, split: FileSplit, bytes: ByteSource): Generator<U
       throw new VolleyError("FILE_DAMAGED", `a checksum of ${split.path} does not match`);
     yield block;
   }
+}
+
+/** The first files have 0 as the version of their blocks, which are of version 2. */
+function checkHeader(header: Uint8Array | undefined, path: string): void {
+  if (header === undefined || MAGIC.some((byte, index) => byte !== header[index]))
+    throw new VolleyError("FILE_DAMAGED", `${path} was not written by saveAsObjectFile`);
+  const versions = new DataView(header.buffer, header.byteOffset + MAGIC.length);
+  if (versions.getUint16(0, true) <= FILE_FORMAT && versions.getUint16(2, true) <= BLOCK_FORMAT) return;
+  const message = `${path} was written by a newer version of Volley. Upgrade Volley to read it`;
+  throw new VolleyError("FILE_UNSUPPORTED", message, { details: { path } });
 }
 
 /** Reads a file in pieces of the requested length. */
