@@ -1,6 +1,7 @@
 /**
- * Hashes keys by value to a uint32 that is the same in every process. Partitioning depends on the hash, so any change
- * to its result must increment WIRE_VERSION.
+ * Hashes keys by value to a uint32 that is the same in every process. The hashes are a stored format: streams and
+ * `memoize` find their entries by them, so another hash silently loses a key. Any change needs a migration of both, and
+ * must increment WIRE_VERSION. recorded-hashes.test.ts has the recorded values.
  *
  * Columns compute the same hashes without materializing JavaScript values. Numbers are hashed by value whatever the
  * column type (`hashInt32`, `hashDouble`). Strings are hashed as UTF-16 code units, which for an ASCII column are its
