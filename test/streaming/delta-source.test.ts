@@ -59,6 +59,32 @@ it("reads the snapshot and then the appends, and fails for a commit that removes
   expect((await failureOf(read(changes, checkpoint))).message).toMatch(/version 6 .*changes the schema/);
 });
 
+it("gives only the new rows of a rebuild, and no row of a batch in which one has left", async () => {
+  const [path, checkpoint] = [newPath(), newPath()];
+  const rebuild = (ids: string) => save(path, `select unnest([${ids}]) as id`, { mode: "overwrite" });
+  await rebuild("1, 1, 2");
+  await read(deltaSource(path), checkpoint);
+  await rebuild("2, 1, 1");
+  await rebuild("1, 2, 1, 3, 1");
+  await save(path, "select 4 as id");
+  const appended = await read(deltaSource<{ id: number }>(path), checkpoint);
+  expect(appended.toSorted((a, b) => a.id - b.id)).toEqual([{ id: 1 }, { id: 3 }, { id: 4 }]);
+
+  await rebuild("1, 1, 2, 3, 4, 5");
+  const sink = memorySink();
+  expect(await failureOf(run(deltaSource(path), sink, checkpoint))).toMatchObject({
+    code: "FILE_UNSUPPORTED",
+    message: expect.stringMatching(/version 4 .*removes rows.*skipBatch: 2, which loses all rows/s),
+  });
+  expect(sink.batches).toEqual([]);
+
+  await DeltaTable.forPath(session, path).vacuum({ retainHours: 0, force: true });
+  expect(await failureOf(read(deltaSource(path), checkpoint))).toMatchObject({
+    code: "FILE_UNSUPPORTED",
+    message: expect.stringContaining("cannot be compared"),
+  });
+});
+
 it.each([1, 1000])(
   "returns the net changes of each commit, with %i commits in a batch",
   async (maxCommitsPerTrigger) => {

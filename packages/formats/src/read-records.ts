@@ -52,7 +52,7 @@ import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-t
 import { csvCharacters } from "./csv/csv-characters.js";
 import { settingsFor } from "./csv/csv-reader.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
-import { type DeltaBatchRange, filesOfBatch } from "./delta/stream-batch.js";
+import { type DeltaBatchRange, filesOfBatch, removesRows } from "./delta/stream-batch.js";
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
@@ -67,7 +67,7 @@ import {
   readRowsOrBad,
 } from "./scan/read-task.js";
 import { storedRowType, withColumns } from "./stored-row-type.js";
-import { type ChangedPartition, readChanges, withoutCopiedRows } from "./table/changed-rows.js";
+import { type ChangedPartition, readChanges, versionsThatRemoveRows, withoutCopiedRows } from "./table/changed-rows.js";
 import { readTablePartition, readTableRanges, type TablePartition } from "./table/table-reader.js";
 import { type TableSnapshot, unpackFiles } from "./table/table-snapshot.js";
 import { storedTypeOf } from "./table/table-types.js";
@@ -259,7 +259,7 @@ async function planDeltaRead(call: DeltaCall, range: DeltaBatchRange, options: D
   const { minPartitions } = options;
   const name = site.operator;
   const settings = readSettings(context, "parquet", name, options);
-  const { files, columns } = await filesOfBatch(call, range, options);
+  const { path, files, columns } = await filesOfBatch(call, range, options);
   const added = range.changes ? CHANGE_FIELDS : [];
   const taken = columns.find((column) => added.some((field) => field.name === column.name));
   if (taken !== undefined)
@@ -271,11 +271,21 @@ async function planDeltaRead(call: DeltaCall, range: DeltaBatchRange, options: D
       ? context.emptyRDD()
       : createSource(context, plan, (partition: TablePartition) => [partition], { name });
   const stored = withColumns(storedTypeOf({ kind: "struct", fields: columns }, JSON_TYPE), settings.columns);
-  const read: ReadDeltaPartition = range.changes
-    ? readChanges.bind(undefined, settings)
-    : readTableRanges.bind(undefined, settings);
+  const partitions = withoutCopiedRows(planned, plan.length, files, settings);
+  const isCompared = files.some(({ change }) => change.isCompared);
+  if (isCompared && !range.changes) {
+    // The sink must not receive any row of a batch that cannot be read.
+    const [version] = await partitions
+      .flatMap(versionsThatRemoveRows)
+      .takeOrdered(1, undefined, { signal: call.signal });
+    if (version !== undefined) throw removesRows(path, version);
+  }
+  const read: ReadDeltaPartition =
+    range.changes || isCompared
+      ? readChanges.bind(undefined, settings, range.changes)
+      : readTableRanges.bind(undefined, settings);
   return {
-    partitions: withoutCopiedRows(planned, plan.length, files, settings),
+    partitions,
     read,
     withRowType: (rows: RDD<unknown>) =>
       declareRowType(rows, () => stored, options.schema as ZodSchema | undefined, added),

@@ -12,6 +12,8 @@ import { continuesFrom, positionAt, type TablePosition } from "./table-position.
 import { readLatestState } from "./table-state.js";
 import type { DeltaCall } from "./transaction-types.js";
 
+const READ_AGAIN = "Read the whole table again with a new checkpointLocation, which starts without state";
+
 /** A stream has read the table with this id up to this version. */
 export interface DeltaOffset extends TablePosition {
   readonly tableId: string | null;
@@ -53,12 +55,15 @@ export function continuesOffset(
   return continuesFrom(accessOf(call, allowedRoots), read, latest.version);
 }
 
-/** Returns the files in the order of their commits, the removed files of a commit first. */
+/**
+ * Returns the files in the order of their commits, the removed files of a commit first. Without `changes`, the caller must
+ * check that a commit which replaces files, such as a rebuild, has added all of their rows again.
+ */
 export async function filesOfBatch(
   call: DeltaCall,
   { start, end, changes, checkLatest }: DeltaBatchRange,
   options: DeltaLogOptions,
-): Promise<Pick<TableSnapshot, "columns"> & { readonly files: readonly ChangedFile[] }> {
+): Promise<Pick<TableSnapshot, "path" | "columns"> & { readonly files: readonly ChangedFile[] }> {
   const table = accessOf(call, options.allowedRoots);
   const latest = await readLatestState(table, "metadata");
   await checkLatest({ tableId: latest.metadata.id ?? null, version: latest.version });
@@ -67,7 +72,7 @@ export async function filesOfBatch(
     const snapshot = snapshotOf(table, await readStateAsOf(table, { version }, "files"), options);
     const files = await snapshot.open(unpackFiles(snapshot.files));
     const change = { version, sign: 1, isCompared: false } as const;
-    return { columns: snapshot.columns, files: files.map((file) => ({ ...file, change })) };
+    return { path: table.path, columns: snapshot.columns, files: files.map((file) => ({ ...file, change })) };
   }
   const commits: Commit[] = [];
   for await (const commit of readCommits(table, start.version, version)) commits.push(commit);
@@ -75,17 +80,22 @@ export async function filesOfBatch(
   const files: ChangedFile[] = [];
   for (const commit of commits) {
     await requireReadableSchema(table, commit);
-    // The log decides this, because a vacuum may have deleted the removed files.
-    if (!changes && removesSelectedRows(table, state, commit, options))
-      throw unsupported(table, commit, "removes rows", "To read inserted and deleted rows, pass changes: true");
-    const groups = await new FileCounts(table).add(commit).open({ ...state, version: commit.version }, options);
+    const opening = new FileCounts(table).add(commit).open({ ...state, version: commit.version }, options);
+    const groups = await opening.catch((error: unknown) => {
+      // Only the log is left to decide this, if a vacuum has deleted the removed files.
+      if (changes || !VolleyError.is(error, "FILE_NOT_FOUND") || !removesSelectedRows(table, state, commit, options))
+        throw error;
+      const problem = `replaces or removes files that cannot be compared, because ${error.message}`;
+      throw unsupported(table.path, commit.version, problem, READ_AGAIN);
+    });
     const isCompared = new Set(groups.map(({ sign }) => sign)).size > 1;
+    if (!changes && !isCompared && groups[0]?.sign === -1) throw removesRows(table.path, commit.version);
     for (const { sign, snapshot } of groups) {
       for (const file of unpackFiles(snapshot.files))
         files.push({ ...file, change: { version: commit.version, sign, isCompared } });
     }
   }
-  return { columns: state.columns, files };
+  return { path: table.path, columns: state.columns, files };
 }
 
 /** A commit may remove rows from the partitions that the stream does not read. */
@@ -109,8 +119,12 @@ async function requireReadableSchema(table: TableAccess, commit: Commit): Promis
   const after = defineTable(table.path, protocol, metadata);
   const hasSamePartitions = isDeepStrictEqual(before.metadata.partitionColumns, metadata.partitionColumns);
   if (hasSamePartitions && hasAllFields(after.columns, before.columns)) return;
-  const advice = "Only added columns are supported. Read the table again, with a new checkpointLocation";
-  throw unsupported(table, commit, "changes the schema", advice);
+  throw unsupported(
+    table.path,
+    commit.version,
+    "changes the schema",
+    `Only added columns are supported. ${READ_AGAIN}`,
+  );
 }
 
 function hasAllFields(fields: readonly TableField[], earlier: readonly TableField[]): boolean {
@@ -127,7 +141,12 @@ function extendsType(type: TableType, earlier: TableType): boolean {
   return isDeepStrictEqual(type, earlier);
 }
 
-function unsupported({ path }: TableAccess, { version }: Commit, problem: string, advice: string): VolleyError {
+/** Returns the error for a commit that a stream of appended rows cannot read. */
+export function removesRows(path: string, version: number): VolleyError {
+  return unsupported(path, version, "removes rows", "To read inserted and deleted rows, pass changes: true");
+}
+
+function unsupported(path: string, version: number, problem: string, advice: string): VolleyError {
   const message = `deltaSource cannot read version ${version} of ${path}, which ${problem}. ${advice}`;
   return new VolleyError("FILE_UNSUPPORTED", message, { details: { path, version } });
 }

@@ -210,8 +210,16 @@ function* withRemainingRows(planned: Iterable<TablePartition>, remaining: Iterab
   for (const partition of planned) yield { ...partition, rangeToRows };
 }
 
+/** Returns the version of each range that has deleted rows which no inserted row has cancelled. */
+export function versionsThatRemoveRows({ ranges, rangeToRows }: ChangedPartition): number[] {
+  const changes = Array.from(rangeToRows?.keys() ?? [], (at) => (ranges[at]!.file as ChangedFile).change);
+  return changes.flatMap(({ sign, version }) => (sign < 0 ? version : []));
+}
+
+/** With `addsFields`, each row says whether it was inserted or deleted, and by which commit. */
 export function* readChanges(
   settings: ReadSettings,
+  addsFields: boolean,
   { ranges, columns, rangeToRows }: ChangedPartition,
   badRecords: BadRecords,
 ): Generator<object> {
@@ -234,7 +242,7 @@ export function* readChanges(
     });
     const _change_type = sign > 0 ? "insert" : "delete";
     for (const row of rows) {
-      yield { ...(row as object), _change_type, _commit_version: version };
+      yield addsFields ? { ...(row as object), _change_type, _commit_version: version } : (row as object);
       if (isCompared && next === wanted.length) break;
     }
   }

@@ -179,7 +179,7 @@ export async function readMetadata(directory: StorageDirectory): Promise<QueryMe
   throw new VolleyError(
     "CHECKPOINT_MISMATCH",
     `the checkpoint ${directory.path} has the format version ${metadata.formatVersion}, but this version of Volley reads ` +
-      `only ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. Continue with the ${age} version that wrote it, or use a new checkpointLocation, which starts without state`,
+      `only ${OLDEST_FORMAT_VERSION} to ${FORMAT_VERSION}. Continue with the ${age} version that wrote it, or use a new checkpointLocation, which starts without state and may repeat or skip input`,
   );
 }
 
@@ -219,7 +219,7 @@ function requireMatch(path: string, stored: QueryMetadata, shape: QueryShape, al
     const option = `give writeStream the option allowChanges: ["${kind}"]`;
     const advice =
       changes === undefined
-        ? "Undo the change, or use a new checkpointLocation. Only parts of a typed stream that have a name can be added or removed, and " +
+        ? "Undo the change, or use a new checkpointLocation, which starts without state and may repeat or skip input. Only parts of a typed stream that have a name can be added or removed, and " +
           `a changed part needs a new name, so call name() on them (for an existing part, in a run of its own) and ${option}`
         : `To keep the other parts, start the new ones empty and discard the missing ones, ${option}`;
     const list = (parts: readonly PartIdentity[]) =>

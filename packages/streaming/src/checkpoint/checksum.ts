@@ -24,7 +24,7 @@ export async function readRecord<T>(directory: StorageDirectory, name: string): 
 export function damaged(path: string, problem: string): VolleyError {
   return new VolleyError(
     "FILE_DAMAGED",
-    `the checkpoint is damaged: ${path} ${problem}. Restore it from a backup, or use a new checkpointLocation`,
+    `the checkpoint is damaged: ${path} ${problem}. Restore it from a backup, or use a new checkpointLocation, which starts without state and may repeat or skip input`,
     { details: { path } },
   );
 }

@@ -439,7 +439,9 @@ function withRecovery(error: unknown, checkpointPath: string, openBatchId: numbe
   if (error.code === "FILE_DAMAGED" && error.details.path?.startsWith(`${checkpointPath}/`)) return error;
   // A batch that a restored checkpoint plans again may also have rows that the sink lacks, which skipping it would lose.
   const canSkip = openBatchId !== undefined && error.code !== "OUTPUT_EXISTS";
-  const skipping = canSkip ? `, or skip this batch's input with skipBatch: ${openBatchId}` : "";
+  const skipping = canSkip
+    ? `, or pass skipBatch: ${openBatchId}, which loses all rows of this batch's input for good`
+    : "";
   const advice =
     error.code === "OUT_OF_MEMORY" ? "Lower the source's limit per trigger or add memory," : "Fix the cause";
   const message = `${error.message}\nThe checkpoint keeps the state. ${advice} and restart the query${skipping}.`;

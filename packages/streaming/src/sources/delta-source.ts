@@ -56,7 +56,7 @@ export function deltaSource<T = Record<string, unknown>>(
 ): BuiltInSource<T & DeltaChange>;
 /**
  * Creates a source of the rows of a Delta Lake table, and of those that are appended to it. A batch has whole commits, in
- * order, and compactions give no rows.
+ * order. Compactions give no rows, and a rebuild that keeps all earlier rows gives only its new ones.
  *
  * @throws FILE_UNSUPPORTED from the query, for a commit that removes rows, or changes the schema except by adding columns
  * @throws FILE_NOT_FOUND from the query, if there is no table, or an unread commit or file has been removed
@@ -179,7 +179,7 @@ async function requireSameTable(
     : "has been replaced by a table with another id";
   throw new VolleyError(
     "CHECKPOINT_MISMATCH",
-    `the query has read ${path} up to version ${read.version}, but that table ${problem}. Use a new checkpointLocation`,
+    `the query has read ${path} up to version ${read.version}, but that table ${problem}. Use a new checkpointLocation, which starts without state`,
     { details: { path } },
   );
 }
