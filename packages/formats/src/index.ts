@@ -43,6 +43,7 @@ export { type DeltaPlan, plannedSnapshot, planTable } from "./delta/plan-table.j
 /** @internal */
 export {
   changeOfInput,
+  hasCurrentFormat,
   hasDefinition,
   type InputChange,
   isModified,

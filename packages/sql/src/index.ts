@@ -1,6 +1,11 @@
 /** `volley/sql`: typed DataFrames and SQL, distributed by Volley and computed by DuckDB. See docs/libraries/sql.md. */
 
 import { defineErrors } from "volley/extend";
+import { BaseDataFrame } from "./api/base-data-frame.js";
+import { Column, SortOrder, WindowSpec } from "./api/column.js";
+import { DataFrame } from "./api/data-frame.js";
+import { GroupedData, PivotedData } from "./api/grouped-data.js";
+import { recordMethods } from "./api/recorded-calls.js";
 import { ERROR_CODES } from "./error-codes.js";
 // The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
 import "./error-codes.js";
@@ -342,3 +347,4 @@ export type { MergeResult } from "./execution/delta/merge.js";
 export type { RefreshReason, RefreshResult } from "./execution/delta/refresh.js";
 
 defineErrors(ERROR_CODES);
+recordMethods(BaseDataFrame, DataFrame, GroupedData, PivotedData, Column, SortOrder, WindowSpec);

@@ -12,6 +12,8 @@ import { isSource, isStableSource, lineageOf, parentsOf } from "./durable-lineag
 export interface DurableCode extends Fingerprint {
   /** Names something that may differ in another run without a trace, such as the rows of a cursor. */
   readonly incomparable: string | undefined;
+  /** Whether the rows come from a DataFrame. */
+  readonly hasQuery: boolean;
   /** The accumulators that receive bad records, in an order that is the same in every run. */
   readonly badRecordIds: readonly number[];
 }
@@ -41,7 +43,8 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
   fingerprint.add("classes", "a class of the rows", String(classes.sort()));
   const finished = await fingerprint.finish();
   const incomparable = incomparableRows(nodes) ?? fingerprint.lostCode;
-  return { ...finished, incomparable, badRecordIds: [...fingerprint.badRecordIds] };
+  const hasQuery = nodes.some((node) => queryOf(node) !== undefined);
+  return { ...finished, incomparable, hasQuery, badRecordIds: [...fingerprint.badRecordIds] };
 }
 
 function incomparableRows(nodes: readonly RddNode[]): string | undefined {

@@ -3,6 +3,8 @@
 import { z } from "zod";
 
 export const PLAN_FORMAT = "volley-durable/2";
+/** The version of the descriptions of DataFrames in a fingerprint. */
+export const QUERY_FORMAT = 1;
 
 const PlanSchema = z.object({
   format: z.literal(PLAN_FORMAT),
@@ -12,6 +14,8 @@ const PlanSchema = z.object({
   revision: z.string(),
   /** The key and the hint of each part of the fingerprint, which only serve to name a difference. */
   code: z.array(z.tuple([z.string(), z.string()])),
+  /** The first plans lack it, and describe a DataFrame by its generated SQL. */
+  queryFormat: z.number().optional(),
   /** The name and the version of each input. */
   inputs: z.array(z.tuple([z.string(), z.string()])),
   /** The default parallelism and the number of executors that have split the inputs. */
@@ -30,6 +34,12 @@ export function parsePlan(text: string): DurablePlan | undefined {
     // Rows without a plan are never used.
     return undefined;
   }
+}
+
+/** Whether a later version of Volley has written a plan. */
+export function isNewerPlan(text: string): boolean {
+  const versionIn = (some: string) => Number(/volley-durable\/(\d+)/.exec(some)?.[1]);
+  return versionIn(text) > versionIn(PLAN_FORMAT);
 }
 
 /** Whether rows that were stored under one plan can be used under the other. */

@@ -26,7 +26,7 @@ import { BadRecordCounts } from "./bad-record-counts.js";
 import { type DurableCode, describeCode } from "./durable-code.js";
 import { describeInputs, describeSplits } from "./durable-inputs.js";
 import { findObstacle, isStableSource, lineageOf, paramsFor } from "./durable-lineage.js";
-import { areEqualPlans, type DurablePlan, PLAN_FORMAT, parsePlan } from "./durable-plan.js";
+import { areEqualPlans, type DurablePlan, isNewerPlan, PLAN_FORMAT, parsePlan, QUERY_FORMAT } from "./durable-plan.js";
 import { DurableWriter } from "./durable-writer.js";
 import { explainRecomputation } from "./earlier-runs.js";
 
@@ -129,6 +129,7 @@ class DurableRun {
       createdAt: Date.now(),
       revision: this.#revision ?? code.hash + unique,
       code: code.parts.map(({ key, hint }) => [key, hint]),
+      queryFormat: QUERY_FORMAT,
       parallelism: slots,
       executors,
       ...(await this.#describe(node)),
@@ -142,6 +143,7 @@ class DurableRun {
         if (!(await directory.createPlan(JSON.stringify(own)))) continue;
         return { directory, contents, root: node };
       }
+      if (isNewerPlan(contents.plan)) throw directory.newer();
       const stored = parsePlan(contents.plan);
       if (stored === undefined) throw directory.damaged("its _plan is not valid");
       const first = { slots: stored.parallelism, executors: stored.executors };

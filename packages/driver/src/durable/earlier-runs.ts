@@ -25,7 +25,10 @@ export async function explainRecomputation(
   }
   plans.sort((a, b) => b.createdAt - a.createdAt);
   const earlier = plans.find((plan) => changedInput(plan, current) === undefined) ?? plans[0];
-  if (earlier === undefined) return undefined;
+  if (earlier === undefined)
+    return (await store.hasFirstFormat())
+      ? "an earlier version of Volley stored them in a format that cannot be compared. They stay where they are"
+      : undefined;
   const input = changedInput(earlier, current);
   const revision = JSON.stringify(earlier.revision);
   if (earlier.revision === current.revision)
@@ -40,6 +43,8 @@ function changedCode(earlier: DurablePlan, current: DurablePlan, code: DurableCo
   const part = code.parts[changedCodeIndex(earlier, current)];
   const hasOwnRevision = !current.revision.startsWith(code.hash);
   if (hasOwnRevision) return `the revision is now ${JSON.stringify(current.revision)}`;
+  if (code.hasQuery && earlier.queryFormat !== current.queryFormat)
+    return "another version of Volley stored them, whose record of the query cannot be compared";
   if (part !== undefined) return `${part.name} has changed`;
   return code.incomparable === undefined ? "the code has changed" : `Volley cannot compare ${code.incomparable}`;
 }

@@ -21,7 +21,7 @@ import type { Driver } from "../runtime/driver.js";
 import type { AddedCode } from "../shared/added-code.js";
 import type { Closures } from "../shared/closures.js";
 import { type HashContext, hashOfRoot } from "./envelope-hash.js";
-import { describeLoadedCode } from "./loaded-code.js";
+import { describeLoadedCode, RECORDED_VERSION } from "./loaded-code.js";
 
 export interface FingerprintParts {
   readonly driver: Driver;
@@ -101,7 +101,7 @@ export class CodeFingerprint implements HashContext {
       const value = this.#environment[name];
       return value === undefined ? [] : [[`the environment variable ${name}`, value]];
     });
-    shared.push(["the version of Volley", volleyVersion()], ...loaded.versions);
+    shared.push(["the version of Volley", volleyVersion() === "" ? "" : RECORDED_VERSION], ...loaded.versions);
     // They come first, because a function that has captured a changed variable or package has changed too.
     this.#added.unshift(...shared.sort().map(([name, value]) => ({ key: name, name, value })));
     return {

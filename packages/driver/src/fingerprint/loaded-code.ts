@@ -16,6 +16,12 @@ import type { ModuleReference } from "../capture/references/references.js";
 import type { SourceCode } from "../capture/source/source-code.js";
 import type { AddedCode } from "../shared/added-code.js";
 
+/**
+ * Stands for every version of Volley in a fingerprint, so that stored results outlive an upgrade. The first fingerprints have
+ * this one.
+ */
+export const RECORDED_VERSION = "0.1.0";
+
 /** A process cannot load another version of a package, so each is read once. */
 const directoryToPackage = new Map<string, PackageContents & { readonly name: string; readonly version: string }>();
 /** The hash of each file, and the size and the change time that it had then. */
@@ -59,7 +65,8 @@ function packageAt(directory: string) {
     const isLinked = !directory.split(sep).includes("node_modules") && manifest.bin?.volley === undefined;
     const files = isLinked ? packageContents(directory).files.filter((file) => SOURCE_FILE.test(file)) : [];
     const name = manifest.name ?? basename(directory);
-    found = { name, version: String(manifest["version"]), files, dependencies, outsidePaths: [] };
+    const version = manifest.bin?.volley === undefined ? String(manifest["version"]) : RECORDED_VERSION;
+    found = { name, version, files, dependencies, outsidePaths: [] };
     directoryToPackage.set(directory, found);
   }
   return found;

@@ -15,6 +15,8 @@ import type { TableState } from "./table-state.js";
 import { requireWritable } from "./writer-features.js";
 
 const PREFIX = "volley.refresh.";
+/** The version of the record, and of the definitions whose hashes it has. The first records have none. */
+const RECORD_FORMAT = 1;
 const REWRITER = "an incremental refresh. Pass full: true, or set that property to false";
 
 /** A Delta table that a query reads, with the options of its reader. */
@@ -41,6 +43,11 @@ export interface InputChange {
 
 export function wasRefreshed(state: TableState): boolean {
   return recorded(state, "version") !== undefined;
+}
+
+/** Whether this version of Volley can compare the record with a query. */
+export function hasCurrentFormat(state: TableState): boolean {
+  return recorded(state, "format") === RECORD_FORMAT;
 }
 
 export function hasDefinition(state: TableState, definition: string): boolean {
@@ -100,6 +107,7 @@ export async function planRefresh(
       : planTable({ ...opened, change, setsMetadata: false, options: { partitionBy: [] } }, []);
   if (state !== undefined) requireWritable(table.path, state, plan.target.change, REWRITER);
   const record: Record<string, number> = {
+    format: RECORD_FORMAT,
     // A refresh conflicts with every other commit, so this is the version that it gets.
     version: (state?.version ?? -1) + 1,
     definition: definition === undefined ? 0 : hashOf(definition),

@@ -37,6 +37,7 @@ import {
   type SubsetOptions,
 } from "./missing-values.js";
 import * as frames from "./projections.js";
+import { callBack } from "./recorded-calls.js";
 import type {
   ColumnName,
   FrameKind,
@@ -447,7 +448,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     if (typeof on === "function") {
       refuseIgnoredDefaults(on, "join", "rows");
       const [{ node }, checkUnused] = trackColumns("join", "condition", () =>
-        requireColumn(on(columnsOf("left"), columnsOf("right")), "join"),
+        requireColumn(callBack(on, columnsOf("left"), columnsOf("right")), "join"),
       );
       return this.combine(
         "join",
@@ -719,7 +720,7 @@ export function evaluate(callback: unknown, method: string, list?: () => frames.
   if (typeof callback !== "function")
     throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
   refuseIgnoredDefaults(callback, method, "rows");
-  return callback(columnsOf(undefined, list));
+  return callBack(callback, columnsOf(undefined, list));
 }
 
 function selectionOf(callback: unknown, method: string, list?: () => frames.Names): [string, Column][] {

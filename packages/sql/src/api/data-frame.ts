@@ -19,6 +19,7 @@ import { BaseDataFrame, type Columns, evaluate } from "./base-data-frame.js";
 import { namedColumn, orderKeyOf, type SortKey, type Widen } from "./column.js";
 import type { GroupedData } from "./grouped-data.js";
 import * as frames from "./projections.js";
+import { recordCall } from "./recorded-calls.js";
 import type { ColumnName, FrameKind, Nullable, Picked, Row, WithBigints } from "./row-types.js";
 import { fractionOfStratum, randomRows, rowsWithDraw } from "./sampling.js";
 import { setOperation, unitedNames } from "./set-operations.js";
@@ -132,9 +133,12 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     // Computing the input again for each part could give other rows, or lists in another order.
     const stored = this.derive<T, Q>("randomSplit", (input) => input).cache();
     stored.node.copyOf = this.node;
+    recordCall(stored.node, "cache", [this]);
     return weights.map((_, index) => {
       const range = { seed, from: sumTo(index) / sumTo(weights.length), to: sumTo(index + 1) / sumTo(weights.length) };
-      return stored.derive("randomSplit", (input, builder) => rowsWithDraw(input, range, builder));
+      const part = stored.derive("randomSplit", (input, builder) => rowsWithDraw(input, range, builder));
+      recordCall(part.node, "randomSplit", [this, weights, seed, index]);
+      return part;
     });
   }
 

@@ -25,6 +25,7 @@ import {
   WindowSpec,
 } from "./column.js";
 import { Identifier, requireInertNames } from "./identifier.js";
+import { recordCall } from "./recorded-calls.js";
 import type { Row } from "./row-types.js";
 import { type ColumnKind, markUsed } from "./unused-columns.js";
 
@@ -124,7 +125,8 @@ export function sparkColumn<T>(
   };
   // Only an action knows the registered functions. Until then, any unknown name may be one.
   const { kind } = translated((name) => !isSparkFunction(name));
-  return new Column({ kind: "text", isSpark: true, read: (isRegistered) => translated(isRegistered).text }, { kind });
+  const node: Expression = { kind: "text", isSpark: true, read: (isRegistered) => translated(isRegistered).text };
+  return new Column(recordCall(node, "sparkExpr", [parts, values, parameters]), { kind });
 }
 
 /** Identifiers become part of the text, and the items of an array in `IN (...)` each become an operand. */
@@ -243,9 +245,9 @@ export function when<O>(test: Condition, value: O): CaseWhen<TypeOf<O>> {
  */
 export const Window = {
   /** See `WindowSpec.partitionBy`. */
-  partitionBy: (...columns: Column<unknown>[]): WindowSpec => new WindowSpec().partitionBy(...columns),
+  partitionBy: (...columns: Column<unknown>[]): WindowSpec => wholeWindow().partitionBy(...columns),
   /** See `WindowSpec.orderBy`. */
-  orderBy: (...keys: SortKey[]): WindowSpec => new WindowSpec().orderBy(...keys),
+  orderBy: (...keys: SortKey[]): WindowSpec => wholeWindow().orderBy(...keys),
   /** The start of the partition, for `rowsBetween` and `rangeBetween`. */
   unboundedPreceding: Number.NEGATIVE_INFINITY,
   /** The end of the partition. */
@@ -270,4 +272,8 @@ export function uuid(): Column<string> {
  */
 export function raiseError(message: Column<string | Missing> | string): Column<never> {
   return sparkFunction("raise_error", [message instanceof Column ? message : lit(message)]);
+}
+
+function wholeWindow(): WindowSpec {
+  return recordCall(new WindowSpec(), "Window", []);
 }

@@ -32,6 +32,7 @@ import { scalarType } from "../types/sql-type.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
 import { withSchema } from "./projections.js";
+import { recordCall } from "./recorded-calls.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 
@@ -182,7 +183,7 @@ export class DataFrameReader {
       const columns = fields.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
       if (options.pathColumn !== undefined) columns.push({ name: options.pathColumn, type: scalarType("VARCHAR") });
       const build: QueryNode["build"] = async (builder) => withSchema(await node.build(builder), columns, builder);
-      return new DataFrame(this.#session, { ...node, build });
+      return new DataFrame(this.#session, recordCall({ ...node, build }, "read.parquet", [options.schema]));
     }
     checkFormatOptions("read", "parquet", options, "read.parquet", {
       without: WITHOUT,
@@ -373,7 +374,7 @@ export class DataFrameReader {
     table: (action: Action) => Promise<Table>,
     { count, convert }: Steps = {},
   ): DataFrame<T> {
-    return new DataFrame(this.#session, {
+    const node: QueryNode = {
       site: new CallSite(method),
       names: namesInSchema(schema),
       origin: describeRead(method, paths),
@@ -389,7 +390,12 @@ export class DataFrameReader {
         });
         return items.every((item, index) => item === own[index]) ? rows : project(rows, items);
       },
-    });
+    };
+    // The table describes its own path and options.
+    return new DataFrame(
+      this.#session,
+      recordCall(node, method, [{ readsEmptyAsNull: convert === withoutEmptyStrings }]),
+    );
   }
 
   #read<T>(format: FileFormat, paths: Paths, options: SchemaOptions, convert?: Steps["convert"]): DataFrame<T> {

@@ -3,6 +3,7 @@ import { CallSite, checkOptions, withCallSite } from "volley/extend";
 import { copyOfValue, requireInteger, withArgumentCheck } from "volley/internal";
 import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
+import type { QueryNode } from "../execution/query-builder.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
 import { splitStatements } from "../spark/text/tokens.js";
@@ -13,6 +14,7 @@ import { DataFrame } from "./data-frame.js";
 import { IncrementalDataFrame } from "./incremental-data-frame.js";
 import { inspectionNode } from "./inspections.js";
 import { DataFrameReader } from "./reader.js";
+import { recordCall } from "./recorded-calls.js";
 import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
 import { SessionState, sessionToState, throwIfCancelled } from "./session-state.js";
 import { parseStatement } from "./statements/parse-statement.js";
@@ -166,7 +168,8 @@ export class SqlSession {
         ? fromText(source, values[0])
         : fromTemplate(this.#state, templateParts(source, "sql", "a string or a template literal"), values);
     refuseStatement(query.text, "sql");
-    return new DataFrame(this.#state, textNode(this.#state, query, new CallSite("sql")));
+    const node = textNode(this.#state, query, new CallSite("sql"));
+    return new DataFrame(this.#state, recordCall(node, "sql", [source, ...values]));
   }
 
   /**
@@ -195,7 +198,10 @@ export class SqlSession {
     const site = new CallSite("sparkSql");
     const node =
       inspectionNode(this.#state, written, given, site) ??
-      textNode(this.#state, fromSparkText(this.#state, written, given, parameters), site);
+      recordCall(textNode(this.#state, fromSparkText(this.#state, written, given, parameters), site), "sparkSql", [
+        source,
+        ...given,
+      ]);
     return new DataFrame(this.#state, node);
   }
 
@@ -241,7 +247,7 @@ export class SqlSession {
     const current = views.get(name.toLowerCase()) ?? views.get(parts.join(".").toLowerCase());
     if (current === undefined && (parts.length > 1 || tables.hasPath(parts.join())))
       return new DataFrame(this.#state, namedTableNode(this.#state, tables.resolve(parts), new CallSite("table")));
-    return new DataFrame(this.#state, {
+    const node: QueryNode = {
       site: new CallSite("table"),
       names: current?.names,
       origin: `table(${JSON.stringify(name)})`,
@@ -254,7 +260,8 @@ export class SqlSession {
           `there is no view "${name}". Create it with createOrReplaceTempView, or give the session the option warehouse`,
         );
       },
-    });
+    };
+    return new DataFrame(this.#state, recordCall(node, "table", [name]));
   }
 
   /**
@@ -266,11 +273,12 @@ export class SqlSession {
     for (const bound of bounds) requireInteger(bound, "range", "a bound", Number.MIN_SAFE_INTEGER);
     if (!Number.isSafeInteger(step) || step === 0)
       throw invalidArgument("range", "an integer other than 0 as step", step);
-    return new DataFrame(this.#state, {
+    const node: QueryNode = {
       site: new CallSite("range"),
       names: ["id"],
       build: (builder) => builder.text([], `SELECT * FROM range(${bounds.join(", ")}, ${step}) AS numbers(id)`),
-    });
+    };
+    return new DataFrame(this.#state, recordCall(node, "range", [bounds, step]));
   }
 
   /**
@@ -310,14 +318,15 @@ export class SqlSession {
     const data = rows instanceof RDD ? rows : copyOfRows(this.#state.context, rows, columns?.kind === "zod");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
-    return new DataFrame(this.#state, {
+    const node: QueryNode = {
       site,
       names: namesInSchema(columns) ?? (data instanceof RDD ? undefined : namesInRows(data)),
       async build(builder) {
         table ??= await rowsTable(data, columns, site, builder.action);
         return builder.table(table);
       },
-    });
+    };
+    return new DataFrame(this.#state, recordCall(node, "createDataFrame", []));
   }
 }
 

@@ -15,6 +15,7 @@ import { hasTable } from "./catalog.js";
 import { Column } from "./column.js";
 import { Identifier, requireInertNames } from "./identifier.js";
 import { DataFrameReader } from "./reader.js";
+import { recordCall } from "./recorded-calls.js";
 import { describeText, type SessionState } from "./session-state.js";
 import type { NamedTable } from "./table-names.js";
 
@@ -89,13 +90,14 @@ export function namedTableNode(
     const isMissing = VolleyError.is(error, "FILE_NOT_FOUND") && !(await hasTable(state, table.path));
     throw isMissing ? missingTable(table) : error;
   };
-  return {
+  const named: QueryNode = {
     ...node,
     site,
     origin: `table(${JSON.stringify(table.name)})`,
     build: (builder) => node.build(builder).catch(explain),
     count: async (action) => node.count?.(action).catch(explain),
   };
+  return recordCall(named, "table", []);
 }
 
 export function missingTable({ name, path }: NamedTable): VolleyError {

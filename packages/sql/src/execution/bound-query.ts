@@ -222,9 +222,9 @@ export class BoundQuery {
     return this.#builder.tables;
   }
 
-  /** See `QueryBuilder.stableText`. */
-  stableText(numberOf: (table: Table) => number): Promise<unknown> {
-    return this.#builder.stableText(this.frame, numberOf);
+  /** See `QueryBuilder.stableDescription`. */
+  stableDescription(numberOf: (table: Table) => number): Promise<unknown> {
+    return this.#builder.stableDescription(this.frame, numberOf);
   }
 
   syntaxTree(): Promise<QueryTree> {

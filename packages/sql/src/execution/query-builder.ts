@@ -38,6 +38,7 @@ import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { type ResultColumn, withReturnedColumns } from "./returned-columns.js";
+import { describeCalls } from "./query-definition.js";
 import { type Reuse, reusedNodes } from "./reused-nodes.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition } from "./user-function.js";
@@ -87,6 +88,8 @@ export class QueryBuilder {
   /** The queries that are read instead of these versions of Delta tables. */
   replacedSnapshots: ReadonlyMap<DeltaSnapshot, QueryNode> | undefined;
   readonly #resolved = new Map<QueryNode, Frame>();
+  /** The DataFrames that were resolved for their own sake, and not as an input. */
+  readonly #roots = new Set<QueryNode>();
   readonly #inProgress = new Set<QueryNode>();
   readonly #parameters = new Map<string, QueryParameter>();
   readonly #checked = new Map<string, unknown>();
@@ -124,6 +127,7 @@ export class QueryBuilder {
     if (known !== undefined) return known;
     try {
       if (this.#inProgress.has(node)) throw new VolleyError("SQL_ANALYSIS", "a view refers to itself");
+      if (this.#inProgress.size === 0) this.#roots.add(node);
       this.#inProgress.add(node);
       this.#reused ??= await reusedNodes(node, this);
       const { cached } = this.#reused.copies.get(node) ?? node;
@@ -314,10 +318,25 @@ export class QueryBuilder {
   }
 
   /**
-   * Returns the text of a query and its parameters, as values that are the same in every process. `numberOf` identifies a
-   * table, whose own id depends on earlier queries.
+   * Describes a query by values that are the same in every process, and in later versions. `numberOf` identifies a table,
+   * whose own id depends on earlier queries.
    */
-  async stableText(frame: Frame, numberOf: (table: Table) => number) {
+  async stableDescription(frame: Frame, numberOf: (table: Table) => number): Promise<unknown[]> {
+    const calls = await describeCalls(this.#roots, {
+      inputsOf: async (node) => (await node.inputs?.(this)) ?? [],
+      namesOf: (node) => this.#resolved.get(node)?.columns.map(({ name }) => this.restoreNames(name)),
+    });
+    const functions = Array.from(this.#definitions, ({ macro, typeNames, passNulls }) => [
+      this.#labels.get(macro),
+      typeNames,
+      passNulls,
+    ]);
+    const query = calls ?? [await this.#stableText(frame, numberOf), this.parameters.map(({ value }) => value)];
+    return [query, functions, Array.from(this.#tables.values(), numberOf)];
+  }
+
+  /** Returns the text and the parameters of a query that has no recorded calls. */
+  async #stableText(frame: Frame, numberOf: (table: Table) => number) {
     const sql = await this.#printer.print(frame, (scan) => namedScan(`input${numberOf(this.tableOf(scan))}`, scan));
     const parameters = this.#parametersOf(frame).map(({ type, value }) => [type.sql, value]);
     if (!hasTrait(allFacts(frame), "udf")) return { sql, parameters };
@@ -464,10 +483,9 @@ export class QueryBuilder {
   async definitionOf(frame: Frame) {
     const tables = [...this.#tables.values()];
     const definition = [
-      await this.stableText(frame, (table) => tables.indexOf(table)),
+      await this.stableDescription(frame, (table) => tables.indexOf(table)),
       this.action.settings.timeZone,
-      Array.from(this.#parameters.values(), ({ value }) => value),
-      Array.from(this.#definitions, ({ f, typeNames, passNulls }) => [f, typeNames, passNulls]),
+      Array.from(this.#definitions, ({ f }) => f),
       tables.map((table) => [table.columns.map(({ name, type }) => [name, type.sql]), table.definition]),
     ];
     const inputs = tables.flatMap(({ origin }) => origin ?? []);

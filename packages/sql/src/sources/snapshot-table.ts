@@ -17,7 +17,9 @@ const snapshotsOfActions = new WeakMap<Action, Map<string, Promise<TableSnapshot
 
 /** Returns text that differs for different plain values. */
 export function unabridged(value: unknown): string {
-  return inspect(value, { maxArrayLength: null, maxStringLength: null, depth: null, customInspect: false });
+  // `refresh` stores a hash of it, which must not depend on how a version of Node breaks lines.
+  const layout = { compact: true, breakLength: Number.POSITIVE_INFINITY };
+  return inspect(value, { ...layout, maxArrayLength: null, maxStringLength: null, depth: null, customInspect: false });
 }
 
 /** A snapshot whose scans apply a further test to the files that their filters have not skipped. */

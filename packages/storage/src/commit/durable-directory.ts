@@ -28,6 +28,8 @@ const PART = /^part-(\d{5,})$/;
 const RUN = /^run-[a-z0-9]+$/;
 /** What the tasks of a partition, or of all, have reported of bad records. It is created before the rows appear. */
 const BAD_RECORDS = /^_bad-records-(\d+|all)$/;
+/** Format 1 had such an object for each version of the functions. */
+const FUNCTIONS = /^_functions-[0-9a-f]+$/;
 /** Captures the hashes of the revision and of the inputs. A number follows. */
 const DIRECTORY = /^rows-([0-9a-f]{12})-([0-9a-f]{12})-\d+$/;
 
@@ -63,9 +65,17 @@ export class DurableStore {
     if (kind !== undefined && kind !== "directory") throw conflict(path, "it is not a directory");
     const names = await visibleNames(this.#stores.storeOf(path), path);
     if (names.length === 0) await rejectLoggedTarget(path, listing);
-    const foreign = names.find((name) => !DIRECTORY.test(name));
+    const hasFirstFormat = names.includes(PLAN_NAME) && (await this.hasFirstFormat());
+    const isOfFirstFormat = (name: string) => hasFirstFormat && (isOwn(name) || FUNCTIONS.test(name));
+    const foreign = names.find((name) => !DIRECTORY.test(name) && !isOfFirstFormat(name));
     if (foreign !== undefined) throw conflict(path, `it has ${foreign}, which durable did not write`);
-    return names;
+    return names.filter((name) => DIRECTORY.test(name));
+  }
+
+  /** Whether the path has rows of format 1, which had no directories for revisions. They are never read. */
+  async hasFirstFormat(): Promise<boolean> {
+    const plan = await this.#stores.storeOf(this.path).read(`${this.path}/${PLAN_NAME}`);
+    return plan !== undefined && Buffer.from(plan).includes('"volley-durable/1"');
   }
 
   directory(name: string): DurableDirectory {
@@ -104,9 +114,6 @@ export class DurableDirectory {
   async read(): Promise<DurableContents> {
     const names = await visibleNames(this.#store, this.path);
     const plan = names.length === 0 ? undefined : await this.#readText(PLAN_NAME);
-    const isOwn = (name: string) =>
-      [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) ||
-      [PART, RUN, BAD_RECORDS].some((own) => own.test(name));
     const foreign = names.find((name) => plan === undefined || !isOwn(name));
     if (foreign !== undefined) throw conflict(this.path, `it has ${foreign}, which durable did not write`);
     const success = names.includes(SUCCESS_NAME) ? await this.#readText(SUCCESS_NAME) : undefined;
@@ -124,6 +131,11 @@ export class DurableDirectory {
   damaged(problem: string): VolleyError {
     const message = `durable cannot use ${this.path}: ${problem}. Remove that directory, and its rows are computed again`;
     return new VolleyError("FILE_DAMAGED", message, { details: { path: this.path } });
+  }
+
+  newer(): VolleyError {
+    const message = `the rows in ${this.path} were stored by a newer version of Volley. Upgrade Volley, or give durable a new path`;
+    return new VolleyError("FILE_UNSUPPORTED", message, { details: { path: this.path } });
   }
 
   /** Returns the text that binds the files in `rows`, which is this directory or one of its runs, to their place. */
@@ -218,6 +230,12 @@ export class DurableDirectory {
     const bytes = await this.#store.read(`${this.path}/${name}`);
     return bytes && Buffer.from(bytes).toString();
   }
+}
+
+function isOwn(name: string): boolean {
+  return (
+    [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) || [PART, RUN, BAD_RECORDS].some((own) => own.test(name))
+  );
 }
 
 function conflict(path: string, problem: string): VolleyError {

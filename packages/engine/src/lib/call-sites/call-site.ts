@@ -122,7 +122,7 @@ export class CallSite {
     }
     const limit = Error.stackTraceLimit;
     // An assignment would throw under --frozen-intrinsics.
-    if (limit < 12) Reflect.set(Error, "stackTraceLimit", 12);
+    if (limit < 16) Reflect.set(Error, "stackTraceLimit", 16);
     this.#error = new Error();
     if (method !== undefined) Error.captureStackTrace(this.#error, method);
     Reflect.set(Error, "stackTraceLimit", limit);

@@ -9,6 +9,7 @@ import { saveToDelta } from "../../execution/delta/save.js";
 import type { QueryNode } from "../../execution/query-builder.js";
 import { databasesIn, hasDatabase, hasTable, requireDatabase } from "../catalog.js";
 import { DataFrame } from "../data-frame.js";
+import { recordCall } from "../recorded-calls.js";
 import type { SessionState } from "../session-state.js";
 import { DEFAULT_DATABASE, joinName } from "../table-names.js";
 import { fromSparkText, missingTable, textNode } from "../text-query.js";
@@ -28,7 +29,8 @@ export interface Execution {
 }
 
 export function queryOf({ session, parameters, site }: Execution, query: string, followsViews = false): QueryNode {
-  return textNode(session, { ...fromSparkText(session, [query], [], parameters), followsViews }, site);
+  const node = textNode(session, { ...fromSparkText(session, [query], [], parameters), followsViews }, site);
+  return recordCall(node, "sparkSql", [query, parameters]);
 }
 
 export function callOf({ session, site, signal }: Execution, path: string): DeltaCall {

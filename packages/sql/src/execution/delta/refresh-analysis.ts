@@ -66,14 +66,16 @@ export async function describeQuery(
     unversioned = "it calls a JavaScript function. Pass a revision, and change it whenever the function changes";
   if (unversioned !== undefined) return { inputs, definition: undefined, unversioned, callsFunction };
 
-  const text = await query.stableText(({ delta }) => inputs.findIndex(({ snapshot }) => snapshot === delta?.snapshot));
+  const calls = await query.stableDescription(({ delta }) =>
+    inputs.findIndex(({ snapshot }) => snapshot === delta?.snapshot),
+  );
   const sources = inputs.map(({ snapshot: { log, columns, partitionColumns }, options }) => [
     log.definition.metadata.id,
     JSON.stringify([columns, partitionColumns]),
     options.partitions,
   ]);
   const types = query.columns.map(({ name, type }) => [name, type.sql]);
-  const definition = unabridged([text, types, settings.timeZone, partitionBy, revision, sources]);
+  const definition = unabridged([calls, types, settings.timeZone, partitionBy, revision, sources]);
   return { inputs, definition, unversioned, callsFunction };
 }
 

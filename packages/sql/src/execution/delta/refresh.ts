@@ -9,6 +9,7 @@ import {
   type DeltaPlan,
   type DeltaSnapshot,
   type DeltaTarget,
+  hasCurrentFormat,
   hasDefinition,
   type InputChange,
   isModified,
@@ -46,6 +47,7 @@ export type RefreshReason =
   | "requested"
   | "created"
   | "unversioned"
+  | "upgraded"
   | "definition"
   | "modified"
   | "expired"
@@ -141,6 +143,7 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
       { details: { path: table.path } },
     );
   if (facts.definition === undefined) return { reason: "unversioned", problem: facts.unversioned as string };
+  if (!hasCurrentFormat(state)) return { reason: "upgraded" };
   if (!hasDefinition(state, facts.definition)) return { reason: "definition" };
 
   const changed: ChangedInput[] = [];
