@@ -256,7 +256,7 @@ export const COMMANDS = {
   },
   record: {
     release: command(
-      "Records the files of this version that later ones must read, in `test/package/releases/`.",
+      "Records the files of this version that later ones must read, in `test/package/releases/`. Between versions, name the new format: `-- query-format-2`",
       "run test/package/releases/record.ts",
     ),
     spark: command(
