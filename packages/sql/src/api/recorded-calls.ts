@@ -1,7 +1,7 @@
-/** Records the calls that build a query, for query-definition.ts. A new method of a class needs no registration. */
+/** Records the calls that build a query, for described-calls.ts. A new method of a class needs no registration. */
 
 import { copyOfData } from "volley/schema";
-import { setCall } from "../execution/query-definition.js";
+import { setCall } from "../execution/described-calls.js";
 import { Identifier } from "./identifier.js";
 
 type Method = (this: object, ...args: unknown[]) => unknown;

@@ -36,6 +36,7 @@ import { bindParameters, type Parameters, type QueryParameter } from "../types/p
 import { containsType, type Field, isZoned, type SqlType, type TableColumn } from "../types/sql-type.js";
 import { MS_PER_DAY } from "../types/to-js.js";
 import { sqlTypeOf } from "../types/value-types.js";
+import { describeCalls } from "./described-calls.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { type ResultColumn, withReturnedColumns } from "./returned-columns.js";
 import { describeCalls } from "./query-definition.js";

@@ -19,7 +19,23 @@ const snapshotsOfActions = new WeakMap<Action, Map<string, Promise<TableSnapshot
 export function unabridged(value: unknown): string {
   // `refresh` stores a hash of it, which must not depend on how a version of Node breaks lines.
   const layout = { compact: true, breakLength: Number.POSITIVE_INFINITY };
-  return inspect(value, { ...layout, maxArrayLength: null, maxStringLength: null, depth: null, customInspect: false });
+  const limits = { maxArrayLength: null, maxStringLength: null, depth: null };
+  return [inspect(value, { ...layout, ...limits, customInspect: false }), ...temporalTextsIn(value)].join(" ");
+}
+
+/** `inspect` shows only the type of a value of `Temporal`. */
+function temporalTextsIn(value: unknown): string[] {
+  const texts: string[] = [];
+  const containers = new Set<object>([[value]]);
+  for (const container of containers) {
+    const members = container instanceof Map || container instanceof Set ? container : Object.values(container);
+    for (const member of members) {
+      if (typeof member !== "object" || member === null || ArrayBuffer.isView(member)) continue;
+      if (String(member[Symbol.toStringTag]).startsWith("Temporal.")) texts.push(String(member));
+      else containers.add(member);
+    }
+  }
+  return texts;
 }
 
 /** A snapshot whose scans apply a further test to the files that their filters have not skipped. */
