@@ -28,8 +28,8 @@ export async function countRows(vc: VolleyContext, directory: string, end: numbe
 }
 
 /** A result has the label of the run that has computed it. */
-export function labelKeys(vc: VolleyContext, directory: string, label: string) {
-  const memoize = { path: join(directory, "memo") };
+export function labelKeys(vc: VolleyContext, directory: string, label: string, revision?: string) {
+  const memoize = { path: join(directory, "memo"), ...(revision !== undefined && { revision }) };
   return vc
     .parallelize(KEYS, 2)
     .mapAsync(async (key) => ({ label, key }), { memoize })

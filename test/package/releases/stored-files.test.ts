@@ -41,7 +41,13 @@ describe.each(RECORDINGS)("the files of %s", (name) => {
   });
 
   it("no memoized call is repeated", async () => {
-    expect(await labelKeys(vc, restored(name), "repeated")).toEqual(KEYS.map((key) => ({ label: "recorded", key })));
+    const recorded = KEYS.map((key) => ({ label: "recorded", key }));
+    expect(await labelKeys(vc, restored(name), "recorded")).toEqual(recorded);
+    // Only another label can show that the results are the stored ones, and it makes another function.
+    const directory = restored(name);
+    const refusal = await labelKeys(vc, directory, "repeated").catch(String);
+    const [, revision] = /all the same, pass revision: "(.+?)"/.exec(String(refusal)) ?? [];
+    expect(await labelKeys(vc, directory, "repeated", revision)).toEqual(recorded);
   });
 
   it("the model predicts", async () => {

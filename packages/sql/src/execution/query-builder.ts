@@ -39,7 +39,6 @@ import { sqlTypeOf } from "../types/value-types.js";
 import { describeCalls } from "./described-calls.js";
 import { constantsHider, scalarsOf } from "./hidden-parameters.js";
 import { type ResultColumn, withReturnedColumns } from "./returned-columns.js";
-import { describeCalls } from "./query-definition.js";
 import { type Reuse, reusedNodes } from "./reused-nodes.js";
 import type { CompiledQuery } from "./stage-runner.js";
 import { FunctionDefinition } from "./user-function.js";

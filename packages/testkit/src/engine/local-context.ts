@@ -18,6 +18,7 @@ import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import { enabledOptimizations, type Optimizations, type OptimizeOption } from "@volley/engine/lib/optimizations.js";
+import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { RowKeeping } from "@volley/engine/lineage/kept-rows.js";
 import type { NodeFactory, RddNode } from "@volley/engine/lineage/node.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
@@ -42,7 +43,6 @@ import {
 import { keepInputOf } from "@volley/engine/rdd/row-keeping.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
-import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
 import type { CodeHost, StageRunner } from "@volley/engine/runtime/stage-runner.js";
 import type { MapOutput, TaskIo } from "@volley/engine/runtime/task/task-io.js";
