@@ -2,10 +2,11 @@
 
 import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { postgresSink } from "volley/postgres";
-import { SqlSession } from "volley/sql";
+import { DeltaTable, SqlSession } from "volley/sql";
 import {
   type DataStream,
   deltaSink,
@@ -495,6 +496,36 @@ describe("an iterable", () => {
     expect(await run(read(iterableSource([4])), { checkpointLocation })).toEqual([0, 1, 2, 3, 4]);
     expect(await run(read(iterableSource([5])), { checkpointLocation })).toEqual([5]);
   });
+
+  it("leaves the rows of a batch that failed before it was logged", async () => {
+    const [isRead, checkpointLocation] = [gate(), newDirectory()];
+    const withOther = (rows: Source<number>, latestOffset: () => Promise<undefined>) =>
+      read(rows).union(read<number>({ latestOffset, getBatch: (vc) => vc.emptyRDD() }));
+    const failLater = async () => {
+      await isRead.opened;
+      await setImmediate();
+      throw new Error("down");
+    };
+    const first = withOther(iterableSource(numbers(0, 4, isRead.open), { maxRowsPerTrigger: 3 }), failLater);
+    await expect(
+      first.writeStream({ sink: memorySink(), checkpointLocation }).then((query) => query.awaitTermination()),
+    ).rejects.toThrow("down");
+    const second = withOther(iterableSource([4]), async () => undefined);
+    expect(await run(second, { checkpointLocation })).toEqual([0, 1, 2, 3, 4]);
+  });
+});
+
+it("a stream of a Delta table refuses a commit that only removes files, unless it reads changes", async () => {
+  const [table, checkpointLocation] = [newDirectory(), newDirectory()];
+  await context()
+    .parallelize([{ name: "ada" }], 1)
+    .saveAsDeltaTable(table);
+  expect(await run(read(deltaSource(table)), { checkpointLocation })).toEqual([{ name: "ada" }]);
+  await DeltaTable.forPath(await SqlSession.create(context()), table).delete("name = 'ada'");
+  await expect(run(read(deltaSource(table)), { checkpointLocation })).rejects.toThrow(/removes rows.*changes: true/);
+  expect(await run(read(deltaSource(table, { changes: true })), { checkpointLocation })).toMatchObject([
+    { name: "ada", _change_type: "delete" },
+  ]);
 });
 
 describe("a streaming DataFrame", () => {
