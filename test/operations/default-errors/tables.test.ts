@@ -183,6 +183,19 @@ describe("division by zero", () => {
       .where((c) => c.orders.div(c.visits).gt(0));
     expect(await filtered.count()).toBe(1);
   });
+
+  it.each([
+    ["sum(visits) / count(*) > 1", [6]],
+    ["sum(visits) % count(*) = 0", [null, 1, 6]],
+    ["sum(visits) <> 0 and sum(orders) / sum(visits) > 0.5", [6]],
+    ["sum(visits) = 0 or sum(orders) / sum(visits) > 1", [null, 1]],
+    ["ratio > 1", [6]],
+    ["to_json(map('n', count(*))) = '{\"n\":2}'", [1]],
+  ])("aggregates are operands in HAVING %s", async (condition, expected) => {
+    pages().createOrReplaceTempView("pages");
+    const query = `select orders, sum(visits) / count(*) as ratio from pages group by orders having ${condition} order by orders`;
+    expect(await column(session.sparkSql(query), "orders")).toEqual(expected);
+  });
 });
 
 describe("set operations", () => {

@@ -80,7 +80,8 @@ function bind(
   const references = operands.map((operand) => {
     const index = bound.indexOf(String(operand));
     if (index < 0) return operand;
-    const reference = bound.length === 1 ? variable : `${variable}.f${index}`;
+    // In HAVING, DuckDB takes `variable.f0` for a column of a table.
+    const reference = bound.length === 1 ? variable : `${variable}['f${index}']`;
     return typeof operand === "string" ? reference : operand.with(reference);
   });
   return `list_transform([${value}], lambda ${variable}: ${atDepth(depth + 1, () => write(...references))})[1]`;

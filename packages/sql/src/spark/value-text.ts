@@ -53,7 +53,7 @@ export function jsonText(value: string, type: SqlType): string {
     if (childType(type).id !== "VARCHAR" && !isInteger(childType(type)))
       throw noJson(`a map whose keys are of the`, type);
     const member = (entry: string) =>
-      `${quoted(`CAST(${entry}.key AS VARCHAR)`)} || ':' || ${orNull(`${entry}.value`, 1)}`;
+      `${quoted(`CAST(${entry}['key'] AS VARCHAR)`)} || ':' || ${orNull(`${entry}['value']`, 1)}`;
     return `('{' || array_to_string(${eachItem(`map_entries(${value})`, member)}, ',') || '}')`;
   }
   if (type.id !== "STRUCT") return scalarJson(value, type);
