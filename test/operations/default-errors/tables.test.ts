@@ -185,6 +185,17 @@ describe("division by zero", () => {
   });
 
   it.each([
+    ["where not (visits <> 0 and orders / visits > 0.5)", 2],
+    ["where orders > 0 and coalesce(visits <> 0 and orders / visits > 0.5, false)", 1],
+    ["where (visits = 0 or orders / visits > 0.5) is true", 3],
+    ["join range(1) on not (visits + id <> 0 and orders / (visits + id) > 0.5)", 2],
+    ["group by visits <> 0 and orders / visits > 0.5 having visits <> 0 and orders / visits > 0.5", 1],
+  ])("and and or protect their right side in %s", async (clause, count) => {
+    pages().createOrReplaceTempView("pages");
+    expect(await session.sparkSql(`select 1 from pages ${clause}`).count()).toBe(count);
+  });
+
+  it.each([
     ["sum(visits) / count(*) > 1", [6]],
     ["sum(visits) % count(*) = 0", [null, 1, 6]],
     ["sum(visits) <> 0 and sum(orders) / sum(visits) > 0.5", [6]],

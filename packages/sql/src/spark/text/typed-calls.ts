@@ -19,7 +19,7 @@ import { type OperationName, SPARK_FUNCTIONS } from "../function-table.js";
 import { operationIn, replaceCalls, TYPED, unquoted } from "./placeholders.js";
 
 const OPERATORS: readonly OperationName[] = ["+", "-", "*", "/", "%", "//", "||"];
-const DIVISIONS: readonly (OperationName | undefined)[] = ["/", "%", "//", "div", "mod", "pmod"];
+const DIVISIONS: readonly OperationName[] = ["/", "%", "//", "div", "mod", "pmod"];
 const COMPARISONS: Readonly<Record<string, OperationName>> = {
   COMPARE_EQUAL: "=",
   COMPARE_NOTEQUAL: "<>",
@@ -39,24 +39,45 @@ export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Prom
   return (await analyzer.print([rewrite(rewrite(framed, asTypedOperation), withProtectedDivisions)])).join();
 }
 
-/** A filter stops at the first decisive operand by itself, and the planner must see its conditions as they are. */
+function divides(part: unknown): boolean {
+  const isDivision = (node: ExpressionTree) =>
+    DIVISIONS.some((name) => name === (operationIn(node) ?? node.function_name));
+  return findAll(part, isExpression).some(isDivision);
+}
+
+/** Keeps AND and OR from computing a division whose result they do not need. */
 function withProtectedDivisions(node: object): object | undefined {
   if (!isSelect(node)) return undefined;
-  const divides = (part: unknown) => findAll(part, isExpression).some((each) => DIVISIONS.includes(operationIn(each)));
-  const protect = (part: object): object | undefined => {
-    if (isSelect(part)) return part;
-    if (!isExpression(part) || part.class !== "CONJUNCTION" || !divides(part.children?.slice(1))) return undefined;
-    const operator = part.type === "CONJUNCTION_AND" ? "AND" : "OR";
-    const operands = rewrite(part.children ?? [], protect);
-    return { ...operands.reduce((left, right) => typedCall(operator, [left, right])), alias: part.alias };
-  };
   const select = rewriteChildren(node, withProtectedDivisions);
   return {
     ...select,
-    select_list: rewrite(select.select_list, protect),
-    group_expressions: rewrite(select.group_expressions, protect),
-    modifiers: rewrite(select.modifiers, protect),
+    select_list: rewrite(select.select_list, protectedValue),
+    from_table: rewrite(select.from_table, protectedJoin),
+    where_clause: rewrite(select.where_clause, protectedFilter),
+    group_expressions: rewrite(select.group_expressions, protectedValue),
+    // HAVING may repeat a key of GROUP BY, so it must get the same form.
+    having: rewrite(select.having, protectedValue),
+    modifiers: rewrite(select.modifiers, protectedValue),
   };
+}
+
+function protectedValue(part: object): object | undefined {
+  if (isSelect(part)) return part;
+  if (!isExpression(part) || part.class !== "CONJUNCTION" || !divides(part.children?.slice(1))) return undefined;
+  const operator = part.type === "CONJUNCTION_AND" ? "AND" : "OR";
+  const operands = rewrite(part.children ?? [], protectedValue);
+  return { ...operands.reduce((left, right) => typedCall(operator, [left, right])), alias: part.alias };
+}
+
+/** The outermost AND and OR of a filter stop at the first decisive operand by themselves, and the planner must see them. */
+function protectedFilter(part: object): object {
+  return rewriteChildren(part, isExpression(part) && part.class === "CONJUNCTION" ? protectedFilter : protectedValue);
+}
+
+function protectedJoin(table: object): object | undefined {
+  if (isSelect(table) || isExpression(table)) return table;
+  if (!("condition" in table)) return undefined;
+  return { ...rewriteChildren(table, protectedJoin), condition: rewrite(table.condition, protectedFilter) };
 }
 
 /** The offsets of a window's frame may be intervals, whose hours Spark counts differently. */
