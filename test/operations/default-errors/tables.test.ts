@@ -195,6 +195,14 @@ describe("division by zero", () => {
     expect(await session.sparkSql(`select 1 from pages ${clause}`).count()).toBe(count);
   });
 
+  it("the FILTER of an aggregate protects its operand", async () => {
+    const names = ["sum", "avg", "min", "max", "count", "median", "stddev_pop", "var_pop"];
+    const calls = names.map((name) => `${name}(orders / visits) filter (where visits <> 0) as ${name}_`);
+    pages().createOrReplaceTempView("pages");
+    const rows = await session.sparkSql(`select ${calls.join(", ")} from pages`).collect();
+    expect(rows.map(Object.values)).toEqual([[0.6, 0.6, 0.6, 0.6, 1, 0.6, 0, 0]]);
+  });
+
   it.each([
     ["sum(visits) / count(*) > 1", [6]],
     ["sum(visits) % count(*) = 0", [null, 1, 6]],

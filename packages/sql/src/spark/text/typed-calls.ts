@@ -8,6 +8,7 @@ import {
   findAll,
   isExpression,
   isSelect,
+  NULL,
   type OrderTree,
   type QueryTree,
   rewrite,
@@ -20,6 +21,7 @@ import { operationIn, replaceCalls, TYPED, unquoted } from "./placeholders.js";
 
 const OPERATORS: readonly OperationName[] = ["+", "-", "*", "/", "%", "//", "||"];
 const DIVISIONS: readonly OperationName[] = ["/", "%", "//", "div", "mod", "pmod"];
+const IGNORES_NULLS = /^(sum|avg|min|max|count|median|stddev(_pop|_samp)?|variance|var_pop|var_samp)$/;
 const COMPARISONS: Readonly<Record<string, OperationName>> = {
   COMPARE_EQUAL: "=",
   COMPARE_NOTEQUAL: "<>",
@@ -35,7 +37,7 @@ const COMPARISONS: Readonly<Record<string, OperationName>> = {
 
 /** Returns the SQL of a translated query, with placeholders for its operators. */
 export async function printSparkQuery(tree: QueryTree, analyzer: Analyzer): Promise<string> {
-  const framed = rewrite(await withColumnNames(tree, analyzer), withFrameOffsets);
+  const framed = rewrite(rewrite(await withColumnNames(tree, analyzer), withFilteredOperand), withFrameOffsets);
   return (await analyzer.print([rewrite(rewrite(framed, asTypedOperation), withProtectedDivisions)])).join();
 }
 
@@ -43,6 +45,18 @@ function divides(part: unknown): boolean {
   const isDivision = (node: ExpressionTree) =>
     DIVISIONS.some((name) => name === (operationIn(node) ?? node.function_name));
   return findAll(part, isExpression).some(isDivision);
+}
+
+/** DuckDB computes the operand of an aggregate also for the rows that its FILTER leaves out. */
+function withFilteredOperand(node: object): object | undefined {
+  if (!isExpression(node) || !node.filter || !IGNORES_NULLS.test(node.function_name ?? "") || !divides(node.arguments))
+    return undefined;
+  const { filter, ...call } = rewriteChildren(node, withFilteredOperand);
+  const operands = call.arguments?.map((argument) => {
+    const checks = [{ when_expr: filter, then_expr: argument.expression }];
+    return { ...argument, expression: { class: "CASE", type: "CASE_EXPR", case_checks: checks, else_expr: NULL } };
+  });
+  return { ...call, arguments: operands };
 }
 
 /** Keeps AND and OR from computing a division whose result they do not need. */
