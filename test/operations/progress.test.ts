@@ -16,7 +16,14 @@ let session: SqlSession;
 let reports: Extract<VolleyEvent, { kind: "taskProgress" }>[] = [];
 
 beforeAll(async () => {
-  vc = await VolleyContext.create({ master: "local[1]", eventLogDir: join(directory, "events"), logLevel: "error" });
+  // The gate counts its calls in the task's copy of a variable.
+  const warnings = { CAPTURE_MODIFIED: "ignore" } as const;
+  vc = await VolleyContext.create({
+    master: "local[1]",
+    eventLogDir: join(directory, "events"),
+    logLevel: "error",
+    warnings,
+  });
   vc.addListener({ onEvent: (event) => void (event.kind === "taskProgress" && reports.push(event)) });
   session = await SqlSession.create(vc);
   await vc.parallelize(ROWS).saveAsParquetFile(join(directory, "parquet"));

@@ -78,9 +78,11 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
   });
 
   it("fails for a warning of the capture, and for one after many others", async () => {
+    const options = { master, logLevel: "silent", warnings: { SHARED_MEMORY_COPIED: "error" } } as const;
+    await using raised = await VolleyContext.create(options);
     const counts = new Int32Array(new SharedArrayBuffer(4));
     await failsEachTime("SHARED_MEMORY_COPIED", () =>
-      shared.vc
+      raised
         .range(0, 1)
         .map(() => counts[0])
         .collect(),

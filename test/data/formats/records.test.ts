@@ -194,7 +194,7 @@ describe("a JSON column of Parquet", () => {
 });
 
 describe("a small result of a shuffle", () => {
-  const pairs = () => vc.range(0, 2000, 1, 40).map((n): [number, number] => [n % 20, 1]);
+  const pairs = (context = vc) => context.range(0, 2000, 1, 40).map((n): [number, number] => [n % 20, 1]);
   const add = (a: number, b: number) => a + b;
 
   it("becomes one file if its functions are quick", async () => {
@@ -209,8 +209,9 @@ describe("a small result of a shuffle", () => {
 
   it("becomes one file after any function, in order, and each partition keeps its id and its variables", async () => {
     const path = newPath();
+    await using lenient = await VolleyContext.create({ master: "local[2]", warnings: { CAPTURE_MODIFIED: "ignore" } });
     let count = 0;
-    const rows = pairs()
+    const rows = pairs(lenient)
       .reduceByKey(add)
       .map(([key, sum]) => ({ id: `${TaskContext.get()?.partitionId}-${count++}`, key, sum }));
     await rows.saveAsParquetFile(path);

@@ -8,11 +8,11 @@ import { expect, it } from "vitest";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
 
-const LOST = "Return the value.*accumulator.*only for a memo or a client.*from-a-loop";
+const LOST = "return the value.*accumulator.*for nothing else.*from-a-loop";
 const CLIENT = "creates its own.*vc.setup";
 const LARGE = "Array.from({ length: 12000 }, (_, id) => ({ id, name: NaN, tags: [], at: { x: id / 7 } }))";
 
-/** Declarations, the function passed to `map`, and the name and advice of the warning that is due. */
+/** Declarations, the function passed to `map`, and the name and remedy of the error or the advice that is due. */
 const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: string, advice?: string])[] = [
   ["let count = 0;", "(x) => (count += x)", "count", LOST],
   ["let last;", "(x) => { last = x; }", "last", LOST],
@@ -103,22 +103,28 @@ const PROGRAMS: readonly (readonly [declarations: string, fn: string, name?: str
 
 const HEADER = `import { VolleyContext } from ${JSON.stringify(pathToFileURL(PACKAGE_ENTRY))}; import { z } from "zod"; import Ajv from "ajv"; \
 import { mersenne } from "pure-rand/generator/mersenne"; import { randomLcg, randomNormal } from "d3-random"; \
-const vc = await VolleyContext.create({ master: "local[1]" });`;
+const vc = await VolleyContext.create({ master: "local[1]" }); \
+const print = ({ code, message }) => console.error("failed with", code, message.replaceAll("\\n", " "));`;
 
 it("names the variable, its line and the remedy, and is quiet otherwise", { timeout: 60_000 }, () => {
   const root = join(temporaryDirectory(), "app");
   mkdirSync(root);
   symlinkSync(resolve(import.meta.dirname, "../../../node_modules"), join(root, "node_modules"));
   const lines = PROGRAMS.map(
-    ([declarations, fn]) => `{ ${declarations} await vc.range(0, 8, 1, 4).map(${fn}).collect(); }`,
+    ([declarations, fn]) => `{ ${declarations} await vc.range(0, 8, 1, 4).map(${fn}).collect().catch(print); }`,
   );
   writeFileSync(join(root, "main.mjs"), [HEADER, ...lines, "await vc.stop();"].join("\n"));
   const { status, stderr } = spawnSync(process.execPath, ["main.mjs"], { cwd: root, encoding: "utf8" });
   expect(status, stderr).toBe(0);
-  const warnings = stderr.split("\n").filter((line) => /a task (modifies|creates)/.test(line));
-  expect(warnings).toEqual(
-    PROGRAMS.flatMap(([, , name, advice], index) =>
-      name === undefined ? [] : expect.stringMatching(`\`${name}\`.*${advice}.*main\\.mjs:${index + 2}\\)`),
-    ),
+  const reports = stderr.split("\n").filter((line) => /a task (modifies|creates)|^failed with/.test(line));
+  expect(reports).toEqual(
+    PROGRAMS.flatMap(([, , name, remedy], index) => {
+      if (name === undefined) return [];
+      const place = `main\\.mjs:${index + 2}\\)`;
+      if (remedy === CLIENT) return expect.stringMatching(`warn: .*\`${name}\`.*${remedy}.*${place}`);
+      if (remedy === LOST)
+        return expect.stringMatching(`^failed with CAPTURE_MODIFIED .*\`${name}\`.*${place}.*${remedy}`);
+      return expect.stringMatching(`^failed with SHARED_DATA_MODIFIED .*\`${name}\`.*${remedy}.*${place}`);
+    }),
   );
 });

@@ -90,7 +90,7 @@ it.each([
   );
 });
 
-it("warns if a copied package keeps its configuration in the global object", () => {
+it("fails if a copied package keeps its configuration in the global object", () => {
   const directory = temporaryDirectory();
   mkdirSync(join(directory, "node_modules/audit"), { recursive: true });
   symlinkSync(join(ROOT, "packages/volley"), join(directory, "node_modules/volley"));
@@ -107,6 +107,7 @@ it("warns if a copied package keeps its configuration in the global object", () 
       await vc.stop();`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
-  const { stderr } = spawnSync(process.execPath, ["main.mjs"], { cwd: directory, encoding: "utf8" });
-  expect(stderr).toMatch(/of audit.*vc\.setup/);
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["main.mjs"], { cwd: directory, encoding: "utf8" });
+  expect({ status, stdout }).toEqual({ status: 1, stdout: "" });
+  expect(stderr).toMatch(/audit.* only on the driver.*vc\.setup/);
 });

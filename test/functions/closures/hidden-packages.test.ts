@@ -180,7 +180,7 @@ it("does not look for a package's function behind a proxy that hides it", () => 
   expect(outcome).toEqual({ results: [7], warnings: [] });
 });
 
-it("sends the methods that the language calls by itself, and warns of other changes to built-ins", () => {
+it("sends the methods that the language calls by itself, and refuses other changes to built-ins", () => {
   const { results, warnings } = run(`import { threadId } from "node:worker_threads";
     BigInt.prototype.toJSON = function () { return String(this); };
     const { toJSON } = Date.prototype;
@@ -189,11 +189,17 @@ it("sends the methods that the language calls by itself, and warns of other chan
     await inTask(() => threadId);
     Date.prototype.toJSON = toJSON;
     await inTask(() => [JSON.stringify(new Date(0)), threadId]);
+    const print = ({ code, message }) => console.log(JSON.stringify(code + ": " + message));
     const pending = Promise.resolve();
     Set.prototype.toJSON = () => String(pending);
     delete BigInt.prototype.toJSON;
+    await inTask((n) => n.toFixed(1)).catch(print);
+    delete Set.prototype.toJSON;
     Number.prototype.toFixed = () => "rounded";
-    await inTask((n) => n.toFixed(1));`);
+    await inTask((n) => n.toFixed(1)).catch(print);`);
   expect(results.slice(0, 3)).toEqual(['["1",5]', expect.any(Number), ['"1970-01-01T00:00:00.000Z"', results[1]]]);
-  expect(warnings).toEqual([about("Number.prototype.toFixed"), about("Set.prototype.toJSON")]);
+  expect(results.slice(3)).toEqual(
+    ["Set.prototype.toJSON", "Number.prototype.toFixed"].map((name) => about(`^DRIVER_ONLY_CHANGE: .*${name}`)),
+  );
+  expect(warnings).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** A package's object that makes names unique causes a warning. Its caches, and the counters and seeds of a slot, cause none. */
+/** A package's object that makes names unique fails its task. Its caches, and the counters and seeds of a slot, do not. */
 
 import { spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -14,7 +14,7 @@ const PACKAGE = `
   exports.Slugs = class { seen = Object.create(null); of(text) { return text + (this.seen[text] = (this.seen[text] ?? -1) + 1); } };
   exports.Cached = class { known = new Map(); of(text) { return this.known.set(text, [text]).get(text); } };`;
 
-/** An expression for `made`, a task's use of it, and the code of the warning. */
+/** An expression for `made`, a task's use of it, and the code of the error. */
 const PROGRAMS: [made: string, use: string, code?: string][] = [
   ["0", "lib.nextId()"],
   ["await vc.setup(() => lib.alea(7))", "made()"],
@@ -24,23 +24,28 @@ const PROGRAMS: [made: string, use: string, code?: string][] = [
   ["await vc.setup(() => new lib.Cached())", "made.of('title')"],
 ];
 
-it("warns only of the names that an object has given out", () => {
+it("fails only for the names that an object has given out", () => {
   const cwd = temporaryDirectory();
   mkdirSync(join(cwd, "node_modules/lib"), { recursive: true });
   writeFileSync(join(cwd, "node_modules/lib/index.js"), PACKAGE);
   const blocks = PROGRAMS.map(
     ([made, use]) =>
-      `{ console.error("==="); const made = ${made}; await vc.range(0, 2, 1, 2).map((row) => ${use}).collect(); }`,
+      `{ console.error("==="); const made = ${made}; await vc.range(0, 2, 1, 2).map((row) => ${use}).collect().catch(print); }`,
   );
   const script = `import lib from "lib";
     import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
     const vc = await VolleyContext.create({ master: "local[1]" });
+    const print = ({ code }) => console.error("failed with", code);
     ${blocks.join("\n")}
     await vc.stop();`;
   writeFileSync(join(cwd, "main.mjs"), script);
   const { stderr, status } = spawnSync(process.execPath, ["main.mjs"], { cwd, encoding: "utf8" });
   expect(status, stderr).toBe(0);
   const outputs = stderr.split("===").slice(1);
-  const found = PROGRAMS.map(([made, use], at) => [made, use, ...(outputs[at]?.match(/(?<=\[)[A-Z_]+(?=\])/g) ?? [])]);
+  const found = PROGRAMS.map(([made, use], at) => [
+    made,
+    use,
+    ...(outputs[at]?.match(/(?<=failed with )\w+|\[[A-Z_]+\]/g) ?? []),
+  ]);
   expect(found).toEqual(PROGRAMS);
 });

@@ -7,7 +7,12 @@ import { expect, it } from "vitest";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { onEveryMaster } from "../../kit/masters.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
+
+async function expectModified(action: Promise<unknown>): Promise<void> {
+  await expectRefusal("SHARED_DATA_MODIFIED", action, "Copy the data before you change it");
+  await expect(action).rejects.toThrow(/modifies data in the result of setup at .*setup.test.ts:\d+/);
+}
 
 const PLAIN = `let word = "fresh"; exports.setWord = (next) => { word = next; }; exports.read = () => word;`;
 /** The promise keeps the package from being copied. */
@@ -178,7 +183,7 @@ onEveryMaster("vc.setup", (context) => {
     expect(await context().parallelize([1]).map(check).first()).toBe(1);
   });
 
-  it("warns when a task modifies an entry of a table, and not when a client or a cache changes", async () => {
+  it("fails when a task modifies an entry of a table, and not when a client or a cache changes", async () => {
     const warnings = warningsOf(context());
     const { airports, cache, names, client, agent } = await context().setup(() => ({
       airports: new Map([["SFO", { city: "San Francisco", tags: [] as string[] }]]),
@@ -195,21 +200,21 @@ onEveryMaster("vc.setup", (context) => {
       names[id] = client.get(client.calls++) + airports.get("SFO")?.city;
     });
     expect(warnings).toEqual([]);
-    await flights.map((id) => ({ id, from: airports.get("SFO") })).foreach(({ from }) => from?.tags.push("late"));
-    expect(warnings).toEqual([expect.stringMatching(/modifies data in the result of setup at .*setup.test.ts:\d+/)]);
+    const late = flights
+      .map((id) => ({ id, from: airports.get("SFO") }))
+      .foreach(({ from }) => from?.tags.push("late"));
+    await expectModified(late);
   });
 
-  it("warns when a task adds a field to an entry of a table", async () => {
-    const warnings = warningsOf(context());
+  it("fails when a task adds a field to an entry of a table", async () => {
     const products = await context().setup(() => ({ tea: { price: 3 }, currency: () => "EUR" }));
     const sold = context()
       .parallelize(["Ada", "Bo"], 1)
       .map((buyer) => Object.assign(products.tea, { buyer }));
-    await sold.collect();
-    expect(warnings).toEqual([expect.stringContaining("Copy the data before you change it")]);
+    await expectModified(sold.collect());
   });
 
-  it("warns when a task modifies a table that the functions beside it only read, and not when they count", async () => {
+  it("fails when a task modifies a table that the functions beside it only read, and not when they count", async () => {
     const warnings = warningsOf(context());
     const shop = await context().setup(() => {
       const stock = { tea: 3 };
@@ -223,31 +228,23 @@ onEveryMaster("vc.setup", (context) => {
     const orders = context().range(0, 4, 1, 2);
     await orders.filter(() => shop.hasTea()).count();
     expect(warnings).toEqual([]);
-    await orders.filter(() => shop.hasTea() && shop.stock.tea-- > 0).count();
-    expect(warnings).toEqual([expect.stringContaining("modifies data in the result of setup")]);
+    await expectModified(orders.filter(() => shop.hasTea() && shop.stock.tea-- > 0).count());
   });
 
-  it("warns when a task replaces a value in a Map or in a large object", async () => {
-    const warnings = warningsOf(context());
+  it("fails when a task replaces a value in a Map or in a large object", async () => {
     const stock = await context().setup(() => new Map([["tea", 5]]));
     const prices = await context().setup(() => Object.fromEntries(Array.from({ length: 20_000 }, (_, id) => [id, 5])));
-    await context()
-      .range(0, 1, 1, 1)
-      .foreach((id) => {
-        stock.set("tea", 4);
-        prices[id] = 6;
-      });
-    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("modifies data in the result of setup")));
+    const ids = context().range(0, 1, 1, 1);
+    await expectModified(ids.foreach(() => stock.set("tea", 4)));
+    await expectModified(ids.foreach((id) => (prices[id] = 6)));
   });
 
-  it("warns of a Set of seen keys, and of one entry deep in a large table", async () => {
-    const warnings = warningsOf(context());
+  it("fails for a Set of seen keys, and for one entry deep in a large table", async () => {
     const seen = await context().setup(() => new Set<number>());
     const table = await context().setup(() => Array.from({ length: 20_000 }, () => ({ flights: 0 })));
-    await context()
-      .range(0, 1, 1, 1)
-      .foreach((id) => seen.add(id) && table[12_345]!.flights++);
-    expect(warnings).toEqual(Array(2).fill(expect.stringContaining("modifies data in the result of setup")));
+    const ids = context().range(0, 1, 1, 1);
+    await expectModified(ids.foreach((id) => seen.add(id)));
+    await expectModified(ids.foreach(() => table[12_345]!.flights++));
   });
 
   it("disposes of its result on the driver and in each slot", async () => {

@@ -1,12 +1,12 @@
-/** The rules for state in a user's functions: what a strict context rejects, what it only advises on, and when it says so. */
+/** The rules for state in a user's functions: what fails, what gets only advice, and when Volley says so. */
 
 import { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
 import { afterAll, describe, expect, it } from "vitest";
 import { type RDD, VolleyContext } from "volley";
-import { warningsOf } from "../../kit/warnings.ts";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 
-const MODIFIED = { code: "WARNING_AS_ERROR", details: { warning: "CAPTURE_MODIFIED" } };
+const MODIFIED = { code: "CAPTURE_MODIFIED", details: { warning: "CAPTURE_MODIFIED" } };
 const vc = await VolleyContext.create({ master: "local[2]", warnings: "strict" });
 afterAll(() => vc.stop());
 const here = import.meta.url;
@@ -96,7 +96,7 @@ it("takes a client under a key of a plain object or a Map for data", async () =>
   await expect(run(() => byId.set(1, new EventEmitter()))).rejects.toMatchObject(MODIFIED);
 });
 
-it("warns if a variable that holds a function gets another", async () => {
+it("fails if a variable that holds a function gets another", async () => {
   let step: () => unknown = () => (step = () => "body");
   await expect(run(() => step())).rejects.toMatchObject(MODIFIED);
 });
@@ -148,25 +148,32 @@ describe.each(["local[1]", "local-cluster[1,1,1024]"])("a slow task on %s", (mas
   const endless = (context: VolleyContext) => context.range(0, 100_000, 1, 1);
   const nap = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
 
-  it("fails a strict action long before its end", { timeout: 60_000 }, async ({ onTestFinished }) => {
-    const strict = await VolleyContext.create({ master, logLevel: "silent", warnings: "strict" });
-    onTestFinished(() => strict.stop());
+  it("fails its action long before its end", { timeout: 60_000 }, async ({ onTestFinished }) => {
+    const context = await VolleyContext.create({ master, logLevel: "silent" });
+    onTestFinished(() => context.stop());
     const ids: number[] = [];
     const note = (id: number) => [ids.push(id), nap()];
-    await expect(endless(strict).foreach(note)).rejects.toMatchObject(MODIFIED);
-    await expect(endless(strict).foreachAsync(async (id) => note(id))).rejects.toMatchObject(MODIFIED);
+    await expect(endless(context).foreach(note)).rejects.toMatchObject(MODIFIED);
+    // Open calls may have changed something for the moment, so their task is checked only at its end.
+    const calls = context.range(0, 20, 1, 1).foreachAsync(async (id) => note(id));
+    await expect(calls).rejects.toMatchObject(MODIFIED);
   });
 });
 
-it("prints the warning while the task is still running", { timeout: 60_000 }, async ({ onTestFinished }) => {
-  const lenient = await VolleyContext.create({ master: "local[1]" });
+it("lets a task run to its end if the error is lowered, and then warns", async ({ onTestFinished }) => {
+  const lenient = await VolleyContext.create({ master: "local[1]", warnings: { CAPTURE_MODIFIED: "warn" } });
   onTestFinished(() => lenient.stop());
   const warnings = warningsOf(lenient);
-  const controller = new AbortController();
   let count = 0;
-  const step = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10 + 0 * count++);
-  const job = lenient.range(0, 100_000, 1, 1).foreach(step, { signal: controller.signal });
-  await expect.poll(() => warnings.join(), { timeout: 30_000 }).toContain("a task modifies `count`");
-  controller.abort();
-  await expect(job).rejects.toThrow();
+  const numbered = lenient.range(0, 100, 1, 1).map(() => ++count);
+  expect(await numbered.max()).toBe(100);
+  expect(warnings).toEqual([warningWith("CAPTURE_MODIFIED", "a task modifies `count`")]);
+});
+
+it("reports the change, and no error of its own, after a function that returns pairs", async () => {
+  let count = 0;
+  const rows = vc.parallelize([...Array(300).keys()], 1);
+  await expect(rows.map((id) => [id, count++]).collect()).rejects.toMatchObject(MODIFIED);
+  const byKey = rows.map((id): [number, number] => [id % 3, count++]).reduceByKey((a, b) => a + b);
+  await expect(byKey.collect()).rejects.toMatchObject(MODIFIED);
 });

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { type RDD, VolleyContext, type VolleyListener } from "volley";
 import * as ml from "volley/ml";
-import { asPrinted, warningWith } from "../../kit/warnings.ts";
+import { asPrinted, expectRefusal, warningWith } from "../../kit/warnings.ts";
 import { DATA } from "./data.ts";
 import { answer, create, differences, errorWith, type Row, toSparse, useContext } from "./kit.ts";
 
@@ -179,7 +179,7 @@ it("errors for labels and weights give advice that applies to them", async () =>
   for (const w of [-1, Number.NaN, "2"]) await expect(fit({ w })).rejects.toThrow(/"w".*; weightCol takes/);
 });
 
-it("warns of results that are not what they seem", async () => {
+it("refuses results that are not what they seem, and warns of a constant feature", async () => {
   const warnings: string[] = [];
   const listener: VolleyListener = {
     onEvent: (event) => void (event.kind === "log" && event.level === "warn" && warnings.push(asPrinted(event))),
@@ -188,15 +188,11 @@ it("warns of results that are not what they seem", async () => {
   const rows = rddOf(times(4, (i) => ({ features: [1, i], label: 0, rawPrediction: i })));
   const projections = (bucketLength: number) =>
     ml.bucketedRandomProjectionLSH({ inputCol: "features", outputCol: "hashes", bucketLength });
-  for (const bucketLength of [0.01, 2]) projections(bucketLength).approxSimilarityJoin(rows, rows, 2);
+  const joined = async (bucketLength: number) => void projections(bucketLength).approxSimilarityJoin(rows, rows, 2);
+  await expectRefusal("LOW_RECALL", joined(0.01), "raise bucketLength");
+  await joined(2);
   for (const fitIntercept of [false, true]) await ml.linearRegression({ fitIntercept }).fit(rows);
-  await ml.binaryClassificationEvaluator().evaluate(rows);
-  await expect
-    .poll(() => warnings)
-    .toEqual([
-      warningWith("LOW_RECALL", "raise bucketLength"),
-      warningWith("FEATURE_TREATMENT", "constant at index 0"),
-      warningWith("METRIC_UNDEFINED", "only the class 0"),
-    ]);
+  await expectRefusal("METRIC_UNDEFINED", ml.binaryClassificationEvaluator().evaluate(rows), "only the class 0");
+  await expect.poll(() => warnings).toEqual([warningWith("FEATURE_TREATMENT", "constant at index 0")]);
   context().removeListener(listener);
 });

@@ -7,7 +7,7 @@ import { debug, project } from "./kit.ts";
 const START = `import { VolleyContext } from "volley";
 const vc = await VolleyContext.create({ master: "local[1]", executorLossTimeoutMs: 1000, heartbeatIntervalMs: 100 });`;
 
-it("vc.setup loads TypeScript without tsx, and warns of the driver's changes but not of caches", async () => {
+it("vc.setup loads TypeScript without tsx, and fails for the driver's changes but not for caches", async () => {
   const cwd = project({
     ".env": "GREETING=hello",
     "clients.ts": `let account: string = "production";
@@ -25,9 +25,9 @@ it("vc.setup loads TypeScript without tsx, and warns of the driver's changes but
       await vc.stop();`,
     "change.ts": `import { useAccount } from "./clients.js";\nuseAccount("sandbox");`,
   });
-  const { stdout, stderr } = await runVolley(["run", "--env-file", ".env", "main.ts"], { cwd });
-  expect(stdout, stderr).toBe("production hello\n");
-  expect(stderr).toMatch(/^before the change\n.*change\.ts:2 changes a value of vc\.setup.*\[DRIVER_ONLY_CHANGE\]/);
+  const { status, stdout, stderr } = await runVolley(["run", "--env-file", ".env", "main.ts"], { cwd });
+  expect({ status, stdout }, stderr).toEqual({ status: 1, stdout: "production hello\n" });
+  expect(stderr).toMatch(/^before the change\n.*\[DRIVER_ONLY_CHANGE\].*change\.ts:2 changes a value of vc\.setup/s);
 });
 
 it("a package that is configured through `this` reaches tasks, and a coincidence of names refuses nothing", async () => {

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { runInThisContext } from "node:vm";
 import { afterAll, afterEach, beforeAll, expect, it, vi } from "vitest";
 import { VolleyContext } from "volley";
-import { warningsOf } from "../../kit/warnings.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-fingerprint-"));
 let vc: VolleyContext;
@@ -20,16 +19,20 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-/** Returns a function that uses one directory for each function that it gets, and tells how many have been reported as other ones. */
+/** Returns a function that uses one directory for each function that it gets, and tells how many have been refused as other ones. */
 function changeCounter(): (f: unknown) => Promise<number> {
   const memoize = { path: mkdtempSync(join(root, "memo-")) };
-  const warnings = warningsOf(vc);
+  let refusals = 0;
   return async (f) => {
     await vc
       .parallelize(["text"], 1)
       .mapAsync(f as (text: string) => Promise<string>, { memoize })
-      .count();
-    return warnings.length;
+      .count()
+      .catch((error) => {
+        expect(error).toMatchObject({ code: "MEMO_OF_OTHER_FUNCTION" });
+        refusals++;
+      });
+    return refusals;
   };
 }
 

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs"
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { VolleyContext, type VolleyOptions } from "volley";
+import { VolleyContext, type VolleyError, type VolleyOptions } from "volley";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf, warningWith } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -87,13 +87,13 @@ onEveryMaster("memoize", (context) => {
     expect(warnings).toHaveLength(2);
   });
 
-  it("warns if two functions of one job share a path", async () => {
-    const [options, warnings] = [{ memoize: memoAt() }, warningsOf(context())];
+  it("fails if two functions of one job share a path", async () => {
+    const options = { memoize: memoAt() };
     const ids = context()
       .range(3)
       .mapAsync(async (id) => id, options);
-    await ids.mapAsync(async (id) => id + 100, options).count();
-    expect(warnings).toEqual([warningWith("MEMO_OF_OTHER_FUNCTION", "each uses the results of the other")]);
+    const counted = ids.mapAsync(async (id) => id + 100, options).count();
+    await expectRefusal("MEMO_OF_OTHER_FUNCTION", counted, "have different functions, but both store their results");
   });
 
   it("does not return the reduced results of another method", async () => {
@@ -155,7 +155,7 @@ onEveryMaster("memoize", (context) => {
     );
   });
 
-  it("compacts files, recovers the intact results of a damaged one, and warns about a changed function", async () => {
+  it("compacts files, recovers the intact results of a damaged one, and refuses a changed function", async () => {
     const { call, calls } = await countingServer();
     const [memoize, warnings] = [memoAt(), warningsOf(context())];
     const run = (count: number) => context().range(0, count, 1, 1).mapAsync(call, { memoize }).collect();
@@ -167,16 +167,11 @@ onEveryMaster("memoize", (context) => {
     writeFileSync(files[0]!, bytes);
     expect(await run(80)).toEqual(doubled(upTo(80)));
     expect(calls).toHaveLength(81);
-    expect(
-      await context()
-        .range(80)
-        .mapAsync(async () => 0, { memoize })
-        .collect(),
-    ).toEqual(doubled(upTo(80)));
-    expect(warnings).toEqual([
-      expect.stringContaining(`${files[0]} is damaged`),
-      expect.stringContaining("choose a new path"),
-    ]);
+    const changed = context()
+      .range(80)
+      .mapAsync(async () => 0, { memoize });
+    await expectRefusal("MEMO_OF_OTHER_FUNCTION", changed.collect(), "choose a new path");
+    expect(warnings).toEqual([expect.stringContaining(`${files[0]} is damaged`)]);
   });
 });
 
@@ -204,35 +199,43 @@ it("says that a later run reuses results, however the function reads its files",
     for await (const line of (await open(prompt)).readLines()) lines.push(line);
     return `${lines.join()} ${id}`;
   }
-  /** Returns the warnings of three applications that share a path. The file changes before the last one. */
+  /** Returns the warnings and errors of three applications that share a path. The file changes before the last one. */
   async function warningsOfRuns(f: typeof readWhole, isAdded: boolean): Promise<string[][]> {
     const memoize = memoAt();
     const runs: string[][] = [];
     for (const text of ["Translate", "Translate", "Summarize"]) {
       writeFileSync(prompt, text);
       const vc = await start();
-      runs.push(warningsOf(vc));
+      const messages = warningsOf(vc);
+      runs.push(messages);
       if (isAdded) vc.addFile(prompt);
       const rows = vc.range(1).mapAsync(f, { memoize });
-      await rows.count();
-      expect(await rows.collect()).toEqual(["Translate 0"]);
+      const error = await rows.count().catch((thrown: VolleyError) => thrown);
+      if (typeof error === "number") expect(await rows.collect()).toEqual(["Translate 0"]);
+      else messages.push(`failed with ${error.code}: ${error.message}`);
       await vc.stop();
     }
     return runs;
   }
-  const reused = [expect.stringMatching(/reuses up to 1 result of an earlier run from .* not compared.*new path/)];
+  const reused = [
+    expect.stringMatching(/reuses up to 1 result of an earlier run from .* not compared.*new revision or path/),
+  ];
   expect(await warningsOfRuns(readWhole, false)).toEqual([[], reused, reused]);
   expect(await warningsOfRuns(readByLine, false)).toEqual([[], reused, reused]);
-  expect(await warningsOfRuns(readWhole, true)).toEqual([[], reused, [expect.stringContaining("has changed since")]]);
+  expect(await warningsOfRuns(readWhole, true)).toEqual([
+    [],
+    reused,
+    [expect.stringMatching(/^failed with MEMO_OF_OTHER_FUNCTION: .*has changed since/)],
+  ]);
 });
 
 it("gives tasks access only to the subdirectory of results", async () => {
   const path = temporaryDirectory();
   const { services } = (await start()).range(1) as unknown as {
-    services: { files: { openMemo(path: string, f: unknown, site: object): Promise<unknown> } };
+    services: { files: { openMemo(memoize: { path: string }, f: unknown, site: object): Promise<unknown> } };
   };
   const site = { operator: "mapAsync" };
-  expect(await services.files.openMemo(path, "00000000", site)).toMatchObject({
+  expect(await services.files.openMemo({ path }, "00000000", site)).toMatchObject({
     directory: { path: join(path, "results") },
   });
 });

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { RDD } from "volley";
 import { SqlSession } from "volley/sql";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 import { countingServer, temporaryDirectory } from "./counting-server.ts";
 
 onEveryMaster("paying once", (context) => {
@@ -111,12 +111,10 @@ onEveryMaster("paying once", (context) => {
     expect(calls.length).toBeLessThanOrEqual(4 + 5 + 8);
   });
 
-  it("warns when flatMap splits a string", async () => {
-    const warnings = warningsOf(context());
-    await context()
+  it("fails when flatMap would split a string", async () => {
+    const letters = context()
       .parallelize(["word"])
-      .flatMap((text) => text.trim())
-      .count();
-    expect(warnings).toEqual([expect.stringContaining("returned a string")]);
+      .flatMap((text) => text.trim());
+    await expectRefusal("STRING_FLATTENED", letters.count(), "returned a string");
   });
 });

@@ -75,6 +75,11 @@ onEveryMaster(
       const total = context().longAccumulator();
       await context().range(5).foreach(total.add.bind(total));
       expect(total.value).toBe(10);
+      const shared = context().broadcast(total.add.bind(total));
+      await context()
+        .range(5)
+        .foreach((n) => shared.value(n));
+      expect(total.value).toBe(20);
     });
 
     it.each([

@@ -125,9 +125,8 @@ onEveryMaster("a broadcast join", (context) => {
       .parallelize(numbers)
       .keyBy((i) => i % 10)
       .join(right);
-    const seen = new Set<number>();
-    const isNew = (key: number) => !seen.has(key) && seen.add(key) !== undefined;
-    for (let action = 0; action < 2; action++) expect(await joined.filter(([key]) => isNew(key)).count()).toBe(9);
+    const keys = joined.mapPartitions((rows) => new Set(Array.from(rows, ([key]) => key)));
+    for (let action = 0; action < 2; action++) expect(await keys.count()).toBe(9);
   });
 
   it("runs the functions of both sides once per action, and reports the row that failed", async () => {

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { VolleyContext } from "volley";
+import { expectRefusal } from "../../kit/warnings.ts";
 
 const vc = await VolleyContext.create({ master: "local[2]", logLevel: "silent" });
 const warnings: string[] = [];
@@ -83,18 +84,19 @@ it("gives each key its own copy of a constant that a reducer modifies", async ()
   expect(await totals.map(([, { sum }]) => sum).collect()).toEqual([50, 50]);
 });
 
-it("does not lose a change to a member", async () => {
+it("refuses a change to a member, which later actions do not see", async () => {
   const raised = vc.parallelize([Level.LOW]).map((level) => Object.assign(level, { rank: 7 }));
-  expect([(await raised.first()).rank, Level.LOW.rank]).toEqual([7, 0]);
-  expect(warnings.join()).toContain("a task modifies a constant of the class Level");
+  await expectRefusal("SHARED_DATA_MODIFIED", raised.first(), "a task modifies a constant of the class Level");
+  const ranks = vc.parallelize([Level.LOW]).map(({ rank }) => rank);
+  expect([await ranks.first(), Level.LOW.rank]).toEqual([0, 0]);
 });
 
-it("warns when a task adds a property to a member", async () => {
-  await vc.parallelize([Span.ZERO]).foreach((span) => void Object.assign(span, { buyer: "Ada" }));
-  expect(warnings.join()).toContain("a task modifies a constant of the class Span");
+it("fails when a task adds a property to a member", async () => {
+  const sold = vc.parallelize([Span.ZERO]).foreach((span) => void Object.assign(span, { buyer: "Ada" }));
+  await expectRefusal("SHARED_DATA_MODIFIED", sold, "a task modifies a constant of the class Span");
 });
 
-it("warns when a task modifies the member of a package's enum", async ({ onTestFinished }) => {
+it("fails when a task modifies the member of a package's enum", async ({ onTestFinished }) => {
   const project = mkdtempSync(join(tmpdir(), "enums-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
   const directory = join(project, "node_modules", "tones");
@@ -105,11 +107,11 @@ it("warns when a task modifies the member of a package's enum", async ({ onTestF
     "exports.Tone = class Tone { static LOW = new Tone(); static HIGH = new Tone(); hertz = 1; };",
   );
   const { Tone } = createRequire(join(project, "main.js"))("tones");
-  await vc
+  const raised = vc
     .parallelize<{ hertz: number }>([Tone.LOW])
     .map((tone) => Object.assign(tone, { hertz: 2 }))
     .collect();
-  expect(warnings.join()).toContain("a task modifies a constant of the class Tone");
+  await expectRefusal("SHARED_DATA_MODIFIED", raised, "a task modifies a constant of the class Tone");
 });
 
 class Side {

@@ -4,7 +4,7 @@
  */
 
 import { expect, it } from "vitest";
-import { onEveryMaster } from "../../kit/masters.ts";
+import { withModifiedCaptures } from "../../kit/masters.ts";
 
 interface Order {
   id: number;
@@ -109,7 +109,7 @@ const KEEPERS: Record<string, (order: Order) => unknown> = {
   "a reassigned variable": (order) => [current(order), change()],
 };
 
-onEveryMaster("helpers", (context) => {
+withModifiedCaptures("helpers", (context) => {
   const cached = (rows: readonly Order[]) =>
     context()
       .parallelize(rows, 1)

@@ -10,7 +10,7 @@ import { Graph } from "volley/graph";
 import { mapReduce } from "volley/mapreduce";
 import { nearestNeighborsJoin } from "volley/ml";
 import { SqlSession } from "volley/sql";
-import { asPrinted, warningWith } from "../../kit/warnings.ts";
+import { asPrinted, expectRefusal } from "../../kit/warnings.ts";
 
 let vc: VolleyContext;
 const warnings: string[] = [];
@@ -222,19 +222,23 @@ it("gives each pair of a nearest-neighbor join its own rows", async () => {
 
 it("merges an accumulator for each partition of a repeated RDD, and not for each row", async () => {
   class Counter extends Accumulator<number> {
-    value = 0;
+    total = 0;
     merges = 0;
+    get value() {
+      return this.total;
+    }
     get isZero() {
-      return this.value === 0;
+      return this.total === 0;
     }
     add(n: number) {
-      this.value += n;
+      this.total += n;
     }
     increment() {
-      return ++this.value;
+      this.total++;
+      return this.value;
     }
     merge(other: Counter) {
-      this.value += other.value;
+      this.total += other.value;
       this.merges += other.merges + 1;
     }
     reset() {
@@ -245,7 +249,7 @@ it("merges an accumulator for each partition of a repeated RDD, and not for each
     }
   }
   const seen = vc.register(new Counter());
-  const rows = vc.range(0, 1000, 1, 2).map(() => seen.increment() + seen.value++);
+  const rows = vc.range(0, 1000, 1, 2).map(() => seen.increment() + seen.total++);
   await rows.union(rows).foreach(() => seen.add(10));
   expect([seen.value, seen.merges]).toEqual([22_000, 6]);
 });
@@ -325,21 +329,24 @@ describe("habits from arrays", () => {
     await expect(rdd.max()).rejects.toMatchObject({ code: "NOT_A_NUMBER" });
   });
 
-  it("warns of a function that cannot merge two results, and of no other", async () => {
+  it("refuses a function that cannot merge two results, and no other", async () => {
     const numbers = vc.range(0, 6, 1, 2);
     const pairs = numbers.keyBy((n) => n % 2);
-    expect(await warningsOf(() => numbers.fold(0, (sum, n) => sum + n * n))).toEqual(
-      warningWith("MERGE_DEPENDS_ON_PARTITIONS", "Use aggregate("),
+    const code = "MERGE_DEPENDS_ON_PARTITIONS";
+    await expectRefusal(
+      code,
+      numbers.fold(0, (sum, n) => sum + n * n),
+      "Use aggregate(",
     );
-    expect(await warningsOf(() => pairs.reduceByKey((n) => n + 1).count())).toContain("aggregateByKey(");
-    expect(await warningsOf(() => pairs.foldByKey(0, (n, _) => n + 1).count())).toContain("aggregateByKey(");
+    await expectRefusal(code, (async () => pairs.reduceByKey((n) => n + 1).count())(), "aggregateByKey(");
+    await expectRefusal(code, (async () => pairs.foldByKey(0, (n, _) => n + 1).count())(), "aggregateByKey(");
     expect(await warningsOf(() => pairs.foldByKey(0, (sum, n) => sum + n).count())).toBe("");
     const totals = pairs.mapValues((n) => ({ n }));
     const addSquare = (total: { n: number }, value: { n: number }) => {
       total.n += value.n ** 2;
       return total;
     };
-    expect(await warningsOf(() => totals.foldByKey({ n: 0 }, addSquare).count())).toContain("aggregateByKey(zero");
+    await expectRefusal(code, totals.foldByKey({ n: 0 }, addSquare).count(), "aggregateByKey(zero");
     expect(await warningsOf(() => numbers.fold(-Infinity, Math.max))).toBe("");
     expect(await warningsOf(() => pairs.reduceByKey((first) => first).count())).toBe("");
     expect(await warningsOf(() => pairs.reduceByKey((a, b) => a + b + 1).count())).toBe("");

@@ -4,7 +4,7 @@
  */
 
 import { expect, it } from "vitest";
-import { onEveryMaster } from "../../kit/masters.ts";
+import { withModifiedCaptures } from "../../kit/masters.ts";
 
 type Vector = number[];
 
@@ -32,7 +32,7 @@ function keeps(x: Vector): number {
   return kept.length === 1 ? 0 : (kept.at(-2) as Vector)[0]!;
 }
 
-onEveryMaster("vectors", (context) => {
+withModifiedCaptures("vectors", (context) => {
   const points = () =>
     context()
       .parallelize(rows, 2)

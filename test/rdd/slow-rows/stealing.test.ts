@@ -19,7 +19,9 @@ type Slow = (id: number) => number;
 describe.each(["local[3]", "local-cluster[1,3,2048]"])("%s", (master) => {
   let vc: VolleyContext;
   beforeAll(async () => {
-    vc = await VolleyContext.create({ master, logLevel: "silent", maxTaskAttempts: 2 });
+    // A function with state must also stay serial for a user who has lowered its error.
+    const warnings = { CAPTURE_MODIFIED: "ignore" } as const;
+    vc = await VolleyContext.create({ master, logLevel: "silent", maxTaskAttempts: 2, warnings });
   });
   afterAll(() => vc.stop());
 

@@ -15,10 +15,19 @@ interface Answer {
   readonly throws?: string;
 }
 
+/** Over a single partition, `fold` gives the answer of a loop, whereas Spark applies the initial value twice. */
+const ANSWERS_OF_A_LOOP: Readonly<Record<string, Encoded>> = {
+  "action: reduce, fold and aggregate in 1": [45, 46, 725_760, 65, 9, 9],
+  "action: fold of the empty RDD in 1": [1, 6],
+  "endings: seed 37": [[], 2, 18, [], 0],
+};
+
 let vc: VolleyContext;
 beforeAll(async () => {
   const master = process.env["MASTER"] ?? "local[2]"; // every master returns the same answers
-  vc = await VolleyContext.create({ master, defaultParallelism: 2, appName: "answers", logLevel: "silent" });
+  // Spark answers these programs, which Volley refuses by default.
+  const warnings = { MERGE_DEPENDS_ON_PARTITIONS: "warn", STRING_FLATTENED: "warn" } as const;
+  vc = await VolleyContext.create({ master, defaultParallelism: 2, appName: "answers", logLevel: "silent", warnings });
 });
 afterAll(() => vc.stop());
 
@@ -41,7 +50,7 @@ async function check(program: Program, answer: Answer | undefined): Promise<void
       return;
     }
     const got = encode(await program.volley(vc, toolbox));
-    const expected = answer.value as Encoded;
+    const expected = ANSWERS_OF_A_LOOP[`${program.area}: ${program.name}`] ?? (answer.value as Encoded);
     if (program.mode === "multiset") expect(sortedByJson(got as Encoded[])).toEqual(expected);
     else expect(program.mode === "near" ? snapToExpected(got, expected) : got).toEqual(expected);
   } finally {

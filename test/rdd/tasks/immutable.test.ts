@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { type RDD, VolleyContext } from "volley";
 import { evictCached, killExecutor } from "../../kit/disturb.ts";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 
 interface Flight {
   readonly delay: number;
@@ -162,7 +162,7 @@ onEveryMaster("a script that goes on", (context) => {
     expect([(await folded.collect()).sort(), await ranged.collect()]).toEqual([[[1], [2], [3]], [1]]);
   });
 
-  it("warns if an environment variable that a cache has read changes", async () => {
+  it("keeps the environment variables that a cache has read", async () => {
     const vc = context();
     const warnings = warningsOf(vc);
     onTestFinished(() => void vi.unstubAllEnvs());
@@ -177,15 +177,18 @@ onEveryMaster("a script that goes on", (context) => {
     expect(warnings).toEqual([]);
     vi.stubEnv("TAX_RATE", "2");
     expect(await rates.collect()).toEqual(["1", "1"]);
-    expect(warnings).toEqual([expect.stringContaining("process.env.TAX_RATE has changed")]);
+    await evictCached(vc, [rates], () => true);
+    expect(await rates.collect()).toEqual(["1", "1"]);
+    expect(warnings).toEqual([]);
   });
 
-  it("warns once where shared memory is captured or becomes a row", async () => {
+  it("warns once where shared memory is captured or becomes a row, and refuses a write", async () => {
     const vc = context();
     const warnings = warningsOf(vc);
     const state = { counts: new Int32Array(new SharedArrayBuffer(8)) };
     for (const _ of [1, 2]) {
-      await vc.range(0, 4).foreach((n) => Atomics.add(state.counts, n % 2, 1));
+      const added = vc.range(0, 4).foreach((n) => Atomics.add(state.counts, n % 2, 1));
+      await expectRefusal("CAPTURE_MODIFIED", added, "a task modifies `state`");
       await vc.parallelize([{ counts: state.counts }]).count();
     }
     expect(warnings).toEqual([

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
 import { appears, temporaryDirectory } from "../../kit/marker-files.js";
 import { MASTERS } from "../../kit/masters.js";
-import { asPrinted, warningWith } from "../../kit/warnings.ts";
+import { asPrinted } from "../../kit/warnings.ts";
 import { runScript } from "../../runtime/server/run-script.js";
 
 /** Runs a job, stops the context, and returns the warnings that were logged. */
@@ -48,8 +48,13 @@ it("stop() does not wait for idle keep-alive connections or unreferenced timers"
   expect(warnings).toEqual([]);
 });
 
+it("stop() does not wait for an interval", async () => {
+  const leave = () => void setInterval(() => {}, 10);
+  expect(await warningsOf({ stopTimeoutMs: 600_000 }, (vc) => vc.range(0, 1, 1, 1).foreach(leave))).toEqual([]);
+});
+
 const unfinished: readonly (readonly [string, () => void, RegExp])[] = [
-  ["an interval", () => void setInterval(() => {}, 10), /cut off.*Timeout.*stopTimeoutMs/],
+  ["a timer", () => void setTimeout(() => {}, 600_000), /cut off.*stopTimeoutMs/],
   [
     "a callback that never returns",
     () =>
@@ -59,9 +64,12 @@ const unfinished: readonly (readonly [string, () => void, RegExp])[] = [
     /cut off.*blocking/,
   ],
 ];
-it.each(unfinished)("stop() warns when it cuts off %s", async (_, leave, expected) => {
-  const warnings = await warningsOf({ stopTimeoutMs: 200 }, (vc) => vc.range(0, 1, 1, 1).foreach(leave));
-  expect(warnings).toEqual([warningWith("PENDING_WORK_CUT_OFF", expected)]);
+it.each(unfinished)("stop() fails when it cuts off %s", async (_, leave, expected) => {
+  const stopped = warningsOf({ stopTimeoutMs: 200 }, (vc) => vc.range(0, 1, 1, 1).foreach(leave));
+  await expect(stopped).rejects.toMatchObject({
+    code: "PENDING_WORK_CUT_OFF",
+    message: expect.stringMatching(expected),
+  });
 });
 
 it("stop() runs the completion listeners of tasks that are still running", async () => {

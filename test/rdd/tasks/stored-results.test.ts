@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RDD } from "volley";
 import { evictCached } from "../../kit/disturb.ts";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { warningsOf, warningWith } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 import { plainRounds, type Variant, volleyRounds } from "./training-rounds.ts";
 
 onEveryMaster("stored results", (context) => {
@@ -43,7 +43,7 @@ onEveryMaster("stored results", (context) => {
       expect(calls.value).toBe(12);
     });
 
-    it("warns if a later checkpoint replaces the rows that an earlier RDD has kept", async () => {
+    it("fails if a later checkpoint replaces the rows that an earlier RDD has kept", async () => {
       const warnings = warningsOf(context());
       let factor = 1;
       const rows = context()
@@ -55,8 +55,7 @@ onEveryMaster("stored results", (context) => {
       factor = 2;
       await rows.localCheckpoint().count();
       expect(warnings).toEqual([]);
-      await earlier.collect();
-      expect(warnings).toEqual([warningWith("STALE_VARIABLES", "now reads the checkpoint")]);
+      await expectRefusal("STALE_VARIABLES", earlier.collect(), "now reads the checkpoint");
     });
   });
 

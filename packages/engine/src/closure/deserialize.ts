@@ -24,6 +24,7 @@ import { rememberImplicitMethod } from "./implicit-methods.js";
 import { decodePlain } from "./plain-data.js";
 import { ReusedCode } from "./reused-code.js";
 import { ReusedTables } from "./reused-tables.js";
+import { bindMethod } from "./stand-ins.js";
 import type { DeserializeHost } from "./types.js";
 import { isProgramFile, originOf, recordOrigin } from "./value-origins.js";
 import type { UnfinishedSchemas } from "./zod-schemas.js";
@@ -275,7 +276,7 @@ class Deserializer {
       }
       case NODE.bound: {
         const [target, self, ...args] = this.#resolveAll(record.slots);
-        return Function.prototype.bind.call(target as Function, self, ...args);
+        return bindMethod(target as Function, self, args);
       }
       case NODE.global:
         return resolveGlobalPath(record.strings);

@@ -298,7 +298,9 @@ class PipelineCompiler {
     const hasBatches = scan.kind === "custom" ? scan.isRange : scan.kind !== "records";
     this.#output = optimized.output;
     const emitRow = (pipeline: Pipeline) => {
-      if (fn.counting === "rows" || (fn.counting === "batches" && !hasBatches)) fn.w.line(`${ROW_SCAN}.next();`);
+      // Counting can fail the task. The handler must then not read the variables of the last row's site, which are unset again.
+      if (fn.counting === "rows" || (fn.counting === "batches" && !hasBatches))
+        fn.w.line(`$s = 0; ${ROW_SCAN}.next();`);
       if (optimized.pooledSources !== undefined) {
         if (scan.kind === "batches") fn.beforeRows.add(`${POOL}.check(t.batches.holdsPlainData(${SCAN.batch}));`);
         fn.w.line(sink.releasesArrays!(POOL));

@@ -60,8 +60,8 @@ export abstract class Aggregating<T> extends RddBase {
 
   /**
    * Aggregates the rows with `op`, starting from a copy of `zero` in each partition (including empty ones) and from
-   * another copy when merging the partition results. As in Spark, a zero value that is not neutral is therefore applied
-   * once per partition, plus once more. Volley warns if merging a partition's result into `zero` changes that result.
+   * another copy when merging the partition results. `zero` must therefore be neutral: the action fails if merging a
+   * partition's result into it changes that result. A single partition needs no merge, so unlike in Spark it gives the result of a loop.
    *
    * @example await numbers.fold(0, (a, b) => a + b)
    * @see Spark's RDD.fold

@@ -14,11 +14,16 @@ export function driverRowsOf(last: RddNode, action: CallSite): DriverRows | unde
   const nodeToParts = new Map<RddNode, DriverParts>();
   for (const node of parentsFirst([last], (it) => (layoutsOf(it).length === 0 ? [] : it.inputs))) {
     const inputs = node.inputs.map((input) => nodeToParts.get(input) ?? false);
-    const [first = node.kind === "parallelize", ...others] = layoutsOf(node).map((layout) => partsOf(layout, inputs));
+    const [first = isOfUsersObjects(node), ...others] = layoutsOf(node).map((layout) => partsOf(layout, inputs));
     nodeToParts.set(node, others.reduce(commonParts, first));
   }
   const parts = nodeToParts.get(last) ?? false;
   return parts === false ? undefined : { parts, place: `${action.place.file}:${action.place.line}` };
+}
+
+/** `fromArrow` has the same kind of node, but Volley makes its rows. */
+function isOfUsersObjects({ kind, site }: RddNode): boolean {
+  return kind === "parallelize" && site.operator !== "fromArrow";
 }
 
 /** Returns each form that a row can have. There is none after a user's function, which may return new objects. */

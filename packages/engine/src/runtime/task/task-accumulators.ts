@@ -3,6 +3,7 @@
  * another task has counted that partition already.
  */
 
+import { markStandIn } from "../../closure/stand-ins.js";
 import { DoubleAccumulator, LongAccumulator } from "../../lineage/accumulator.js";
 import { failTask } from "./fail-task.js";
 
@@ -143,7 +144,8 @@ function forwardingTo(zero: AccumulatorLike, target: () => AccumulatorLike): Acc
     },
     set: (_, key, value) => Reflect.set(target(), key, value),
   });
-  return Object.create(proxy, { add: { value: (...args: unknown[]) => target().add(...args) } });
+  const add = (...args: unknown[]) => target().add(...args);
+  return markStandIn(Object.create(proxy, { add: { value: add } }), target);
 }
 
 /** In a user's own class, the other names may be fields that its functions update with `+=`. */
