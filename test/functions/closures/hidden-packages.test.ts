@@ -25,6 +25,8 @@ const PACKAGES = {
     exports.Trace = new Proxy(create, { get: () => undefined }); exports.tools = () => ({ create });`,
   "gauge/index.js": `const root = globalThis;
     exports.Sdk = class { start(sink) { root.gaugeState = { sink }; } }; exports.count = () => root.gaugeState?.sink();`,
+  "store/index.js": `exports.Store = class { status = "idle"; region = "us"; options = { retries: 1 };
+    set() { this.status = "ready"; } setRegion(region) { this.region = region; } };`,
   "page/index.js": `require("agent"); exports.title = () => "home";`,
   "page/node_modules/agent/index.js": `globalThis[Symbol.for("agent.1")] = new (class Agent {})();`,
   "meter-sdk/index.js": `exports.Sdk = class { start() { require("meter").register(() => "counted"); } };`,
@@ -179,6 +181,23 @@ it("does not look for a package's function behind a proxy that hides it", () => 
   const outcome = run(`import { tools } from "trace"; const { create } = tools(); await inTask(() => create());`);
   expect(outcome).toEqual({ results: [7], warnings: [] });
 });
+
+const withStore = (statements: string) => `import { Store } from "store";
+  const store = await vc.setup(() => new Store());
+  ${statements}
+  await inTask(() => store.region).catch(({ code }) => console.log(JSON.stringify(code)));`;
+
+it("lets the driver use a client of vc.setup, although other statements have the names of its state", () => {
+  const outcome = run(withStore(`store.set("key", 1); const order = {}; order.status = "paid";`));
+  expect(outcome).toEqual({ results: ["us"], warnings: [expect.stringMatching(/may change.*PACKAGE_NOT_CHECKED/)] });
+});
+
+it.each([`store.region = "eu";`, `store.setRegion("eu");`, "store.options.retries = 5;"])(
+  "refuses a client of vc.setup after %s",
+  (statement) => {
+    expect(run(withStore(statement))).toEqual({ results: ["DRIVER_ONLY_CHANGE"], warnings: [] });
+  },
+);
 
 it("sends the methods that the language calls by itself, and refuses other changes to built-ins", () => {
   const { results, warnings } = run(`import { threadId } from "node:worker_threads";

@@ -4,7 +4,7 @@
  */
 
 import { expect, it, vi } from "vitest";
-import { onEveryMaster } from "../../kit/masters.ts";
+import { onEveryMaster, withModifiedCaptures } from "../../kit/masters.ts";
 
 interface DriverInternals {
   putBlock(id: { readonly kind: string; readonly broadcastId?: number }, bytes: unknown): void;
@@ -30,22 +30,6 @@ onEveryMaster("large captured values", (context) => {
     expect((await lookUp.collect())[1]).toBe(-1);
     expect(blocks()).toBe(2);
     put.mockRestore();
-  });
-
-  it("are copied for each task", async () => {
-    const rows = Array.from({ length: 100_000 }, (_, id) => ({ id, text: `row ${id}`, seen: 0 }));
-    const floats = new Float64Array(200_000);
-    const counts = await context()
-      .range(0, 8, 1, 8)
-      .map(() => {
-        const row = rows[5]!;
-        row.seen++;
-        floats[5] = floats[5]! + 1;
-        return [row.seen, floats[5], rows.length];
-      })
-      .collect();
-    expect(counts).toEqual(Array.from({ length: 8 }, () => [1, 1, 100_000]));
-    expect([rows[5]?.seen, floats[5]]).toEqual([0, 0]);
   });
 
   it("feed shuffles and later stages, and are retained while a stage may rerun", async () => {
@@ -74,5 +58,23 @@ onEveryMaster("large captured values", (context) => {
     }
     expect(removed.mock.calls.length).toBeGreaterThan(0);
     removed.mockRestore();
+  });
+});
+
+withModifiedCaptures("large captured values that tasks modify", (context) => {
+  it("are copied for each task", async () => {
+    const rows = Array.from({ length: 100_000 }, (_, id) => ({ id, text: `row ${id}`, seen: 0 }));
+    const floats = new Float64Array(200_000);
+    const counts = await context()
+      .range(0, 8, 1, 8)
+      .map(() => {
+        const row = rows[5]!;
+        row.seen++;
+        floats[5] = floats[5]! + 1;
+        return [row.seen, floats[5], rows.length];
+      })
+      .collect();
+    expect(counts).toEqual(Array.from({ length: 8 }, () => [1, 1, 100_000]));
+    expect([rows[5]?.seen, floats[5]]).toEqual([0, 0]);
   });
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext, type VolleyError, type VolleyOptions } from "volley";
 import { onEveryMaster } from "../../kit/masters.ts";
-import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf, warningWith } from "../../kit/warnings.ts";
 import { countingServer, temporaryDirectory, upTo } from "./counting-server.ts";
 
 vi.setConfig({ testTimeout: 120_000 });

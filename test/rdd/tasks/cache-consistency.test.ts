@@ -124,9 +124,8 @@ onEveryMaster("concurrent actions on a persisted RDD", (context) => {
       return all;
     });
     // A local master does not repeat a task that has called `process.exit`, so its job fails. The other still needs the rows.
-    const isRepeated = victim === "process" || !context().master.startsWith("local[");
     const [taken, ofFirst] = await Promise.all([second.collect(), first.catch(({ code }) => code)]);
-    expect(ofFirst).toEqual(isRepeated ? taken : "SLOT_LOST");
+    expect(ofFirst).toEqual(victim === "process" ? taken : "SLOT_LOST");
     expect(await rows.collect()).toEqual(taken);
   });
 });

@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import { type SetupState, setupChangeWarning, setupStateOf } from "../capture/warnings/setup-changes.js";
+import { findSetupChange, type SetupState, setupStateOf } from "../capture/warnings/setup-changes.js";
 import type { Warnings } from "../observe/warnings.js";
 
 /** Large results are tables of data, whose inner objects can be copied. */
@@ -32,7 +32,7 @@ export class Setups {
   readonly #code: SetupCode[] = [];
   readonly #valueToName = new WeakMap<object, string>();
   readonly #disposers: (() => unknown)[] = [];
-  /** The results, as they were when their functions returned, until a change has been reported. */
+  /** The results, as they were when their functions returned, until a change is certain. */
   readonly #resultToState = new Map<unknown, SetupState>();
   #last: Promise<unknown> = Promise.resolve();
 
@@ -70,13 +70,13 @@ export class Setups {
     return { sources: this.#code.flatMap(({ sources }) => sources), packages };
   }
 
-  /** Warns once of each result that the driver has changed. */
+  /** Fails for a result that the driver has changed, and advises once on one that it may have changed. */
   warnOfChanges(): void {
     for (const [result, state] of this.#resultToState) {
-      const warning = setupChangeWarning(state, result, this.code().sources);
-      if (warning === undefined) continue;
-      this.#warnings.once("DRIVER_ONLY_CHANGE", warning);
-      this.#resultToState.delete(result);
+      const change = findSetupChange(state, result, this.code().sources);
+      if (change === undefined) continue;
+      this.#warnings.once(change.isCertain ? "DRIVER_ONLY_CHANGE" : "PACKAGE_NOT_CHECKED", change.message);
+      if (change.isCertain) this.#resultToState.delete(result);
     }
   }
 

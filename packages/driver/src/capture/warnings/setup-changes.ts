@@ -9,7 +9,7 @@ import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 import { programConfiguration } from "../configuration/package-configuration.js";
-import type { CallSite, Site, WriteSite } from "../configuration/source-facts.js";
+import type { CallSite, WriteSite } from "../configuration/source-facts.js";
 import { readVariable } from "../functions/bindings.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { type Inspector, withInspector } from "../inspector/inspector.js";
@@ -27,6 +27,7 @@ const FUNCTION_DEPTH_MAX = 2;
 
 const SETTER = /^(?:set|use|switch|select|enable|disable|configure|update)(?:[A-Z_]\w*)?$/;
 const MUTATOR = /^(?:set|add|delete|clear|push|unshift|pop|shift|splice)$/;
+const RESULT_VARIABLE = /(?<![\w$])([\w$]+)\s*=\s*await\s+[\w$.]+\.setup\b/g;
 /** Stands for any object, whose members are compared instead. */
 const OBJECT = Symbol("object");
 
@@ -37,12 +38,23 @@ export interface SetupState {
   /** The names in a path are separated by line breaks. */
   readonly pathToValue: ReadonlyMap<string, unknown>;
   readonly methods: ReadonlySet<string>;
+  /** The paths of the functions and instances of packages, which also change themselves. */
+  readonly clientPaths: ReadonlySet<string>;
 }
+
+export interface SetupChange {
+  /** False if a client may have changed itself, and a statement only happens to use one of its names. */
+  readonly isCertain: boolean;
+  readonly message: string;
+}
+
+type Path = readonly string[];
 
 /** Reads the data of a result, and the variables of the user's functions in it. */
 export function setupStateOf(result: unknown): SetupState {
   const pathToValue = new Map<string, unknown>();
   const methods = new Set<string>();
+  const clientPaths = new Set<string>();
   const seen = new Set<unknown>();
   const found: [path: string[], value: unknown][] = [[[], result]];
   withInspector((inspector) => {
@@ -54,6 +66,8 @@ export function setupStateOf(result: unknown): SetupState {
       if (value === process || value === process.env || value === globalThis || types.isProxy(value)) continue;
       seen.add(value);
       const members = membersOf(value as object, path.length === 0);
+      if (!isInClient(path, clientPaths) && members.length > 0 && isOfPackage(value as object, inspector))
+        clientPaths.add(path.join("\n"));
       if (typeof value !== "function") {
         for (const name of methodsOf(value as object)) methods.add(name);
       } else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector)) {
@@ -62,7 +76,17 @@ export function setupStateOf(result: unknown): SetupState {
       for (const [name, member] of members) found.push([[...path, name], member]);
     }
   });
-  return { pathToValue, methods };
+  return { pathToValue, methods, clientPaths };
+}
+
+function isInClient(path: Path, clientPaths: ReadonlySet<string>): boolean {
+  return path.some((_, length) => clientPaths.has(path.slice(0, length).join("\n")));
+}
+
+function isOfPackage(value: object, inspector: Inspector): boolean {
+  if (typeof value === "function") return !isOwn(value, inspector);
+  if (isPlainObject(value) || Array.isArray(value) || types.isMap(value) || types.isSet(value)) return false;
+  return !isOwn(readMember(Object.getPrototypeOf(value), "constructor").value, inspector);
 }
 
 function isOwn(fn: unknown, inspector: Inspector): boolean {
@@ -113,17 +137,55 @@ function methodsOf(object: object): string[] {
   return [...Object.getOwnPropertyNames(prototype), ...methodsOf(prototype)];
 }
 
-/** Returns a warning if a statement outside of `sources`, the code that `vc.setup` runs, has changed the result. */
-export function setupChangeWarning(
+/** Returns a change if a statement outside of `sources`, the code that `vc.setup` runs, may have changed the result. */
+export function findSetupChange(
   before: SetupState,
   result: unknown,
   sources: readonly string[],
-): string | undefined {
+): SetupChange | undefined {
   const now = setupStateOf(result).pathToValue;
   const changed = [...new Set([...before.pathToValue.keys(), ...now.keys()])]
     .filter((path) => !Object.is(before.pathToValue.get(path), now.get(path)))
     .map((path) => path.split("\n"));
   if (changed.length === 0) return undefined;
+  const suspects = statementsThatMayChange(changed, before, sources);
+  const ofOwnData = changed.filter((path) => !isInClient(path, before.clientPaths));
+  const certain =
+    statementsThatMayChange(ofOwnData, before, sources)[0] ??
+    suspects.find((suspect) => changed.some((path) => namesPath(suspect, path)));
+  const statement = certain ?? suspects[0];
+  if (statement === undefined) return undefined;
+  const lines = statement.file.source.slice(0, statement.site.start).split("\n");
+  const place = mapPosition(statement.file.path, lines.length, (lines.at(-1) ?? "").length + 1);
+  const verb = certain === undefined ? "may change" : "changes";
+  // The statement is not quoted, because it may contain a secret.
+  const message = `the statement at ${place.file}:${place.line} ${verb} a value of vc.setup only on the driver, so tasks still use the value as the set-up has made it. Move the statement into the function passed to vc.setup`;
+  return { isCertain: certain !== undefined, message };
+}
+
+interface Statement {
+  readonly file: { readonly path: string; readonly source: string };
+  readonly site: WriteSite | CallSite;
+}
+
+/** Whether a statement spells out a step of the path, as `client.region = "eu"` and `client.setRegion("eu")` do. */
+function namesPath({ file, site }: Statement, path: Path): boolean {
+  const setting = SETTER.test(site.name) ? site.name.replace(/^[a-z]+_?/, "").toLowerCase() : "";
+  if (setting !== "" && path.some((name) => name.replaceAll("_", "").toLowerCase() === setting)) return true;
+  const names = site.text.split(/[=,]/, 1)[0]?.match(/[\w$]+/g) ?? [];
+  const results = Array.from(file.source.matchAll(RESULT_VARIABLE), ([, name]) => name);
+  return path.some((name, at) => {
+    const holders = at === 0 ? results : [path[at - 1]];
+    return names.some((written, index) => written === name && index > 0 && holders.includes(names[index - 1]));
+  });
+}
+
+function statementsThatMayChange(
+  changed: readonly Path[],
+  before: SetupState,
+  sources: readonly string[],
+): Statement[] {
+  if (changed.length === 0) return [];
   const fields = new Set(changed.map((path) => path.at(-1)));
   const holders = new Set(changed.flat());
   const isHolder = (expression: string | undefined) => holders.has(/[\w$]+$/.exec(expression ?? "")?.[0] ?? "");
@@ -139,14 +201,10 @@ export function setupChangeWarning(
   const program = programConfiguration();
   const isSent = (text: string) => sources.some((source) => source.includes(text));
   const loaded = program.loadedBy(isSent).files;
-  for (const { file, writes, calls } of program.files.filter(({ file }) => !loaded.has(file.path))) {
-    const statements: Site[] = [...writes.filter(isWriter), ...calls.filter(isChanger)];
-    const statement = statements.find(({ text }) => !isSent(text));
-    if (statement === undefined) continue;
-    const lines = file.source.slice(0, statement.start).split("\n");
-    const place = mapPosition(file.path, lines.length, (lines.at(-1) ?? "").length + 1);
-    // The statement is not quoted, because it may contain a secret.
-    return `the statement at ${place.file}:${place.line} changes a value of vc.setup only on the driver, so tasks still use the value as the set-up has made it. Move the statement into the function passed to vc.setup`;
-  }
-  return undefined;
+  return program.files
+    .filter(({ file }) => !loaded.has(file.path))
+    .flatMap(({ file, writes, calls }) =>
+      [...writes.filter(isWriter), ...calls.filter(isChanger)].map((site) => ({ file, site })),
+    )
+    .filter(({ site }) => !isSent(site.text));
 }
