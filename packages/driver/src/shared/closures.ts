@@ -55,6 +55,7 @@ export class Closures {
   /** Broadcasts used by classes or by other broadcasts, which must never be garbage-collected. */
   readonly #pinnedBroadcasts: object[] = [];
   #hasBroadcastAccumulator = false;
+  #hasSetupAccumulator = false;
 
   constructor(parts: ClosureParts) {
     const { driver, broadcasts } = parts;
@@ -185,7 +186,8 @@ export class Closures {
       warnings.once(code, `${message} (${at})`, `${at} ${variable}`);
     }
     this.#hasBroadcastAccumulator ||= hasAccumulator && siteOf(0).operator === "broadcast";
-    return { ...captured, hasAccumulator };
+    this.#hasSetupAccumulator ||= hasAccumulator && ofSetup !== undefined;
+    return { ...captured, hasAccumulator: hasAccumulator || (usesSetup && this.#hasSetupAccumulator) };
   }
 
   /** Returns the serialized handle for a captured object, if it has one. Throws for RDDs and contexts. */

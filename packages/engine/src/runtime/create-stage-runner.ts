@@ -144,7 +144,7 @@ function prepareTask(
     captured.add([copy.value]);
     watch.onBroadcast(id, copy);
   });
-  io.countForBlock = (block) => handles.accumulators.countForBlock(block);
+  io.accumulators = handles.accumulators;
   const slotHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const known = (name: string) => {
     watch.usesSetups ||= name.startsWith(SETUP_PREFIX);

@@ -60,7 +60,7 @@ function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void
   // The task's own numbers then do not depend on whether it computed the partition or found it in the cache.
   const { rddId: id, partition, version } = block;
   const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id, partition, version }));
-  const endCounting = level === StorageLevel.NONE.name ? undefined : io.countForBlock?.(blockName(block));
+  const endCounting = level === StorageLevel.NONE.name ? undefined : io.accumulators?.countForBlock(blockName(block));
   const restoreVariables = io.useVariablesOf?.(id);
   const hadEarlierVariables = io.hasEarlierVariables;
   io.hasEarlierVariables ||= restoreVariables !== undefined;

@@ -1,5 +1,7 @@
 /** The resources that tasks keep in their slot. Each slot is a thread, so it has its own copy of this module. */
 
+import { runningTaskIo } from "../task/task-context.js";
+
 interface Resource {
   readonly value: unknown;
   readonly dispose: ((resource: never) => unknown) | undefined;
@@ -27,6 +29,7 @@ export function hasSlotResources(): boolean {
 export function slotResource<T>(key: string, create: () => T, dispose?: (resource: Awaited<T>) => unknown): T {
   const existing = resources.get(key);
   if (existing !== undefined) return existing.value as T;
+  runningTaskIo()?.accumulators?.serveLaterTasks();
   const value = createWatched(create);
   const resource = { value, dispose };
   resources.set(key, resource);

@@ -29,6 +29,7 @@ export function hasPendingSetups(ids: readonly number[]): boolean {
 export async function runSetups(ids: readonly number[], io: TaskIo, code: CodeHost): Promise<void> {
   // A function that a setup returns may read a broadcast in a later task.
   const handles = new TaskHandles({ readBlock: (id) => (runningTaskIo() ?? io).readBlock(id) });
+  handles.accumulators.serveLaterTasks();
   const host = deserializeHostOf(code, handles, registerSlotClass);
   for (const id of ids) {
     if (idToResult.has(id)) continue;

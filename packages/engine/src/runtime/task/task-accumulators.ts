@@ -6,6 +6,7 @@
 import { markStandIn } from "../../closure/stand-ins.js";
 import { DoubleAccumulator, LongAccumulator } from "../../lineage/accumulator.js";
 import { failTask } from "./fail-task.js";
+import { runningTaskIo } from "./task-context.js";
 
 /** The members of Volley's accumulators that return the result. */
 const RESULTS: ReadonlySet<PropertyKey> = new Set(["value", "sum", "count", "avg"]);
@@ -41,13 +42,20 @@ export class TaskAccumulators {
   #current = this.#newTally(undefined);
   /** The task and the partitions that are being computed, with the innermost last. */
   readonly #open: Tally[] = [this.#current];
+  #servesLaterTasks = false;
+
+  /** Call it if the slot keeps something that may hold these accumulators. They then add to whichever task is running. */
+  serveLaterTasks(): void {
+    this.#servesLaterTasks = true;
+  }
 
   /**
    * Returns the object that all functions of the task add to. It forwards to the instance of the innermost tally, so
    * nothing is copied when a row passes from one partition's functions to another's.
    */
   instanceOf(id: number, zero: AccumulatorLike): AccumulatorLike {
-    const accumulator = this.#idToAccumulator.get(id) ?? forwardingTo(zero, () => this.#totalOf(id, zero));
+    const target = () => ((this.#servesLaterTasks && runningTaskIo()?.accumulators) || this).#totalOf(id, zero);
+    const accumulator = this.#idToAccumulator.get(id) ?? forwardingTo(zero, target);
     this.#idToAccumulator.set(id, accumulator);
     this.#idToZero.set(id, zero);
     return accumulator;

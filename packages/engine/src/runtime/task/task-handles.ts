@@ -57,6 +57,7 @@ export class TaskHandles {
       if (copy === undefined) {
         if (broadcastValues.size >= BROADCASTS_MAX)
           broadcastValues.delete(broadcastValues.keys().next().value as number);
+        this.accumulators.serveLaterTasks();
         copy = copyOfBroadcast(this.#io.readBlock({ kind: "broadcast", broadcastId: id }), host);
         broadcastValues.set(id, copy);
       }

@@ -20,6 +20,7 @@ import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
 import type { FrequentKey } from "../shuffle/key-sampler.js";
 import type { SpillHistory } from "../spill/spill-history.js";
 import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
+import type { TaskAccumulators } from "./task-accumulators.js";
 import type { TaskProgress } from "./task-progress.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
@@ -198,8 +199,8 @@ export interface TaskIo {
   inputFile?: string | undefined;
   /** Set by the first asynchronous operator. */
   pendingCalls?: PendingCalls | undefined;
-  /** Attributes accumulator updates to a cached partition, until the function that it returns is called. */
-  countForBlock?: ((block: string) => () => void) | undefined;
+  /** Set once the functions of `vc.setup` have run. */
+  accumulators?: TaskAccumulators | undefined;
   /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */
   discardsAccumulators?: boolean | undefined;
   /** Set by a task that has left its thread in a state that later tasks must not see. */
