@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { onEveryMaster } from "../../kit/masters.ts";
+import { withModifiedCaptures } from "../../kit/masters.ts";
 
 const LINES = 36_000;
 const KEYS = 7;
@@ -16,7 +16,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const numbers = Array.from({ length: LINES }, (_, i) => i);
 const groups = Array.from({ length: KEYS }, (_, key) => [key, numbers.filter((i) => i % KEYS === key)]);
 
-onEveryMaster("a text file with two 17 MiB partitions", (context) => {
+withModifiedCaptures("a text file with two 17 MiB partitions", (context) => {
   const keyed = () =>
     context()
       .textFile(path, 2)
