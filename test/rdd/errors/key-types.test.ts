@@ -1,9 +1,9 @@
-/** Keys of different types never match, so every operator that matches the keys of two RDDs warns of them. */
+/** Keys of different types never match, so every operator that matches the keys of two RDDs refuses them. */
 
 import { expect, it } from "vitest";
 import type { RDD } from "volley";
 import { startFixture } from "../../data/formats/kit.ts";
-import { warningsOf } from "../../kit/warnings.ts";
+import { expectRefusal, warningsOf } from "../../kit/warnings.ts";
 
 const { vc } = await startFixture();
 
@@ -28,32 +28,29 @@ const OPERATORS: Readonly<Record<string, (a: Pairs, b: Pairs) => { count(): Prom
   intersection: (a, b) => a.keys().intersection(b.keys()),
 };
 
-it.each(Object.entries(OPERATORS))("%s warns with the line and the conversion", async (name, operator) => {
-  const warnings = warningsOf(vc);
-  await operator(pairs(7n), pairs(7)).count();
-  expect(warnings).toHaveLength(1);
-  expect(warnings[0]).toMatch(
+it.each(Object.entries(OPERATORS))("%s fails with the line and the conversion", async (name, operator) => {
+  const counted = operator(pairs(7n), pairs(7)).count();
+  await expectRefusal("TYPES_DIFFER", counted);
+  await expect(counted).rejects.toThrow(
     new RegExp(`^${name} compares (?=.*type bigint)(?=.*type number).*BigInt\\(id\\).*key-types.test.ts:\\d+`),
   );
 });
 
 it("looks inside composite keys, and sees all jobs of a take", async () => {
-  const warnings = warningsOf(vc);
-  await pairs(["a", 7])
+  const taken = pairs(["a", 7])
     .join(pairs(["a", "7"]), 9)
     .take(1);
-  expect(warnings).toEqual([expect.stringMatching(/\[string, number\].*\[string, string\].*String\(id\)/)]);
+  await expectRefusal("TYPES_DIFFER", taken, "[string, number]", "[string, string]", "String(id)");
 });
 
-it("warns of large inputs, and in an asynchronous stage", async () => {
-  const warnings = warningsOf(vc);
+it("fails for large inputs, and in an asynchronous stage", async () => {
   const ids = vc.range(0, 200_000, 1, 2);
-  await ids
+  const counted = ids
     .keyBy((id): unknown => BigInt(id))
     .join(vc.range(0, 50, 1, 2).keyBy((id): unknown => id))
     .mapAsync(async (row) => row)
     .count();
-  expect(warnings).toHaveLength(1);
+  await expectRefusal("TYPES_DIFFER", counted);
 });
 
 it("is silent if the inputs have a type in common, or one has only nulls or no rows", async () => {
