@@ -159,23 +159,24 @@ it.each([
 
 it.each([
   ['a,b\n1,"x,\ny"\n2,x,y\n3,x\n', /line 4: .*3 fields.*badRecords/],
-  ["Sales of 2026\na,b\n1,2\n", /line 2: .*is a title/],
+  ["Sales of 2026\na,b\n1,2\n", /title above the header.*skip: 1/],
   ['a,b\n1,2\n3,"4\n5,6\n', /line 3: .*quote: ""/],
-  ["a;b\n1,5;2\n2,5;3,5\n", /line 2: .*sep: ";"/],
 ])("names the line that keeps %j from being inferred", async (text, message) => {
   expect((await errorOf(session.read.csv(fileWith("irregular.csv", text)).collect())).message).toMatch(message);
 });
 
-it("separates .tsv files at tabs, and warns of a single column that looks separated", async () => {
+it("separates .tsv files at tabs, and others at what they show", async () => {
   const tabs = fileWith("cities.tsv", "city\tnote\nOslo\ta,b\n");
   expect(await vc.csvFile(tabs).collect()).toEqual([{ city: "Oslo", note: "a,b" }]);
   expect(await session.read.csv(tabs).collect()).toEqual([{ city: "Oslo", note: "a,b" }]);
-  const warnings: string[] = [];
-  vc.addListener({ onEvent: (event) => void (event.kind === "log" && warnings.push(event.message)) });
   const semicolons = fileWith("cities.csv", "city;note\nOslo;a\n");
-  await vc.csvFile(semicolons).collect();
-  await session.read.csv(semicolons).collect();
-  await expect.poll(() => warnings.filter((text) => text.includes('sep: ";"'))).toHaveLength(2);
+  expect(await vc.csvFile(semicolons).collect()).toEqual([{ city: "Oslo", note: "a" }]);
+  expect(await session.read.csv(semicolons).collect()).toEqual([{ city: "Oslo", note: "a" }]);
+  const decimals = session.read.csv(fileWith("decimals.csv", "a;b\n1,5;2\n2,5;3,5\n"));
+  expect(await decimals.collect()).toEqual([
+    { a: 1.5, b: 2 },
+    { a: 2.5, b: 3.5 },
+  ]);
 });
 
 it("reads the elements of a JSON array that is longer than the sample and than a chunk", async () => {
@@ -193,12 +194,11 @@ it("reads the elements of a JSON array that is longer than the sample and than a
     session.read.json(path),
     session.read.json(path, { schema: { id: "int" } }),
   ])
-    expect((await errorOf(without.count())).message).toContain("multiLine: true");
-  // Any task may be the first to fail.
+    expect(await without.count()).toBe(rows.length);
   const split = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 1 << 20 });
   const parts = [vc.jsonFile(path, { minPartitions: 4 }), await split.read.json(path, { schema: { id: "int" } }).rdd()];
-  for (const rdd of parts)
-    expect((await errorOf(vc.runJob(rdd, (part) => [...part].length, [1]))).message).toContain("multiLine: true");
+  for (const rdd of parts) expect(await rdd.count()).toBe(rows.length);
+  expect((await errorOf(vc.jsonFile(path, { multiLine: false }).count())).message).toContain("multiLine: true");
   const cut = fileWith("cut.json", '[{"id":1},{"id":2}');
   for (const incomplete of [vc.jsonFile(cut, { ...options, badRecords: "skip" }), session.read.json(cut, options)])
     expect((await errorOf(incomplete.count())).message).toContain("ends inside a JSON value");

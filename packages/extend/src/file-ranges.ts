@@ -4,7 +4,7 @@ import type { ContextOfRdds } from "@volley/engine/rdd/rdd-context.js";
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
 import type { Planner } from "./planner.js";
 import { createSource } from "./source.js";
-import { alignSplits, type FileRange, scanFileRange } from "./task/csv-boundaries.js";
+import { alignSplits, type FileRange, type QuoteScan, scanTextRange } from "./task/csv-boundaries.js";
 import type { CsvDialect } from "./task/csv-quotes.js";
 
 /** The last range of a file may be larger by this factor, to avoid a tiny final range (Hadoop's SPLIT_SLOP). */
@@ -62,9 +62,19 @@ export async function alignCsvRanges(
   { sep, quote, escape: escapeCharacter, allowsSpaces = false }: CsvDialect,
   planner?: Pick<Planner, "collect">,
 ): Promise<FileRange[]> {
+  const scan = scanTextRange.bind(undefined, { sep, quote, escape: escapeCharacter, allowsSpaces });
+  return alignRanges(context, ranges, scan, planner);
+}
+
+/** @internal Like `alignCsvRanges`, for a task that finds the dialect of each file and then calls `scanFileRange`. */
+export async function alignRanges(
+  context: ContextOfRdds,
+  ranges: readonly FileRange[],
+  scan: (range: FileRange) => [QuoteScan],
+  planner?: Pick<Planner, "collect">,
+): Promise<FileRange[]> {
   const parts = ranges.filter((range) => !isWholeFile(range));
   if (parts.length === 0) return [...ranges];
-  const scan = scanFileRange.bind(undefined, { sep, quote, escape: escapeCharacter, allowsSpaces });
   const job = createSource(context, parts, scan, { name: "scanCsvQuotes" });
   const scans = await (planner?.collect(job) ?? job.collect());
   const scanByRange = new Map(parts.map((range, index) => [range, scans[index]]));

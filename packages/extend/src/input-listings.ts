@@ -5,6 +5,7 @@ import {
   setListings,
   setQuery,
 } from "@volley/engine/lineage/input-listings.js";
+import { type Findings, setFindings } from "@volley/engine/lineage/source-findings.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 
@@ -42,4 +43,9 @@ export function declareListings(
 export function listingsOfRdd(rdd: RDD<unknown>, olderThan?: RDD<unknown>): InputListing[] {
   const listings = listingsOf(baseOf(rdd).node);
   return listings.filter((listing) => olderThan === undefined || isListedBefore(listing, baseOf(olderThan).node.id));
+}
+
+/** @internal Lets `explain()` show what a source has found out about its files. */
+export function declareFindings(rdd: RDD<unknown>, findings: Findings): void {
+  setFindings(baseOf(rdd).node, findings);
 }

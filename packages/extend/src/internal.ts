@@ -12,6 +12,7 @@ export { adviseMinPartitions } from "@volley/engine/compiler/operator-facts.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
 export { formatTable } from "@volley/engine/lib/text/format-table.js";
+export { escapeControls } from "@volley/engine/lib/text/terminal-text.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { isConditionError } from "@volley/engine/lib/warning-codes.js";
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
@@ -27,7 +28,8 @@ export { tableRoot } from "@volley/storage/listing/table-logs.js";
 export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents-hash.js";
 export { collectStep } from "./collect-step.js";
 export { declaredUpstream } from "./declared-upstream.js";
-export { declareListings, listingsOfRdd } from "./input-listings.js";
+export { alignRanges } from "./file-ranges.js";
+export { declareFindings, declareListings, listingsOfRdd } from "./input-listings.js";
 export { keepableRows } from "./keepable-rows.js";
 export { withLinePositions } from "./line-positions.js";
 export { loadScope } from "./load-scope.js";
@@ -52,6 +54,7 @@ export {
   describeRecord,
   describeValueAt,
   discardAccumulatorUpdates,
+  ENCODING_ADVICE,
   estimateSize,
   formatRow,
   INT32_MAX,
@@ -62,7 +65,9 @@ export {
   joinPath,
   nearestName,
   nullValueHint,
+  type OpenText,
   oneOf,
+  openText,
   parseDuration,
   parseIsoDate,
   partsOfField,
@@ -70,12 +75,13 @@ export {
   pathOfFileUrl,
   readFileLines,
   replaceThread,
-  requireText,
   retryOutages,
   rowMapper,
-  separatorHint,
+  scanFileRange,
   showValue,
   singleByteDecoder,
+  type TextDecoding,
+  toUtf8,
   typeOfKey,
   type Warn,
   type WarningCode,

@@ -10,7 +10,7 @@ export type { LinePosition };
 /**
  * Reads the same lines in the same partitions as `lines`, and pairs each with its file and byte offset.
  *
- * @param lines the result of `textFile`, with the default encoding and line separator
+ * @param lines the result of `textFile`, with the default line separator, in UTF-8 or a single-byte encoding
  * @example withLinePositions(vc.textFile("logs/*.txt")).map(([{ path, offset }, line]) => `${path}:${offset} ${line}`)
  * @see Hadoop's TextInputFormat
  */
@@ -21,6 +21,8 @@ export function withLinePositions(lines: RDD<string>): RDD<[LinePosition, string
     new CallSite("withLinePositions"),
     (make, parent) =>
       positionedLines(make, parent) ??
-      throwInvalid("withLinePositions takes the result of textFile, with the default encoding and line separator"),
+      throwInvalid(
+        "withLinePositions takes the result of textFile, with the default line separator, in UTF-8 or a single-byte encoding",
+      ),
   );
 }

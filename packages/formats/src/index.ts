@@ -12,14 +12,42 @@ export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
 export { parseAvro } from "./avro/avro-schema.js";
 /** @internal */
+export { type CsvFindings, NO_FINDINGS, type NumberFormat, type ValueFormat } from "./base/csv-findings.js";
+/** @internal */
 export { jsonTextOf, parseJsonColumn, withoutJsonValues } from "./base/json-columns.js";
 export { isChanged, mayHaveLongNumber, quoteLongNumbers } from "./base/long-numbers.js";
 /** @internal */
 export { checkFormatOptions, type RouteOptions } from "./base/options.js";
 /** @internal */
+export { findFormats, formatHint, valueParser } from "./csv/column-formats.js";
+/** @internal */
 export { columnNames, warnOfRepeatedName } from "./csv/column-names.js";
 /** @internal */
-export { csvCharacters, isTabSeparated } from "./csv/csv-characters.js";
+export { csvCharacters } from "./csv/csv-characters.js";
+/** @internal */
+export { LAYOUT_ADVICE, scanCsvRange } from "./csv/csv-reader.js";
+/** @internal */
+export { type CsvRecord, csvRecords, hasFieldCount, type Quoting } from "./csv/csv-records.js";
+/** @internal */
+export { csvStart, FORMULA_START } from "./csv/csv-writer.js";
+/** @internal */
+export { hasTime } from "./csv/date-formats.js";
+/** @internal */
+export {
+  type CsvDescription,
+  type CsvStatement,
+  type DeclaredColumn,
+  describeCsv,
+  normalName,
+} from "./csv/describe-csv.js";
+/** @internal */
+export { keptLength, withoutFooter } from "./csv/footer.js";
+/** @internal */
+export { numberPatterns } from "./csv/number-formats.js";
+/** @internal */
+export { requireSameDecimal, sampleCsv, sampledBytes } from "./csv/sample-csv.js";
+/** @internal */
+export { refuseTotals } from "./csv/totals.js";
 /** @internal */
 export { addDeltaColumns, addDeltaConstraint, dropDeltaConstraint } from "./delta/alter-table.js";
 /** @internal */
@@ -84,6 +112,8 @@ export { readIcebergSnapshot } from "./iceberg/snapshot.js";
 /** @internal */
 export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
+export { describeJson, type JsonShape } from "./json/describe-json.js";
+/** @internal */
 export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
 export { type DeclaredField, FieldSearch } from "./json/field-search.js";
@@ -94,6 +124,12 @@ export { BadRecords, Rejection } from "./read/bad-records.js";
 /** @internal */
 export { checkReplacedValue, warnOfReplacedColumns } from "./read/directory-columns.js";
 /** @internal */
+export { readFileStart, type SampleCall } from "./read/file-start.js";
+/** @internal */
+export { type OpenRange, openRange, restOfFile } from "./read/open-range.js";
+/** @internal */
+export { RECORD_BYTES_MAX, RECORD_TOO_LONG } from "./read/text-window.js";
+/** @internal */
 export {
   type CheckedRecords,
   readDelta,
@@ -103,6 +139,7 @@ export {
   readRecordFiles,
   readRecords,
   readRecordsOrBad,
+  sampleRecordFiles,
 } from "./read-records.js";
 /** @internal */
 export { type ExistingTable, findExistingTable } from "./save/existing-table.js";
@@ -119,6 +156,8 @@ export type { TrialWrite } from "./save/trial-write.js";
 export { type UpsertPart, upsertParts } from "./save/upsert-parts.js";
 /** @internal */
 export { type EncodedUpsert, encodeUpsert, upsertOperation } from "./save/upsert-rows.js";
+/** @internal */
+export { findingsText } from "./scan/findings.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";
 /** @internal */

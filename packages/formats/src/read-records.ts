@@ -13,7 +13,6 @@ import {
   VolleyError,
 } from "volley";
 import {
-  alignCsvRanges,
   createSource,
   declareFacts,
   type FileRange,
@@ -25,7 +24,9 @@ import {
 } from "volley/extend";
 import {
   adviseMinPartitions,
+  alignRanges,
   canonicalEncoding,
+  declareFindings,
   declareListings,
   type InputListing,
   isOptimized,
@@ -46,17 +47,22 @@ import {
   withTimeZone,
   type ZodSchema,
 } from "volley/schema";
+import { type CsvFindings, NO_FINDINGS } from "./base/csv-findings.js";
 import { JSON_TYPE } from "./base/json-columns.js";
 import { checkFormatOptions, invalidOptions } from "./base/options.js";
 import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
-import { settingsFor } from "./csv/csv-reader.js";
+import { declaredColumns, scanCsvRange } from "./csv/csv-reader.js";
+import { DIRECTIVE_NAMES, isDateFormat } from "./csv/date-formats.js";
+import { sampleCsv } from "./csv/sample-csv.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
 import { type DeltaBatchRange, filesOfBatch, removesRows } from "./delta/stream-batch.js";
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import { BadRecords } from "./read/bad-records.js";
+import type { SampleCall } from "./read/file-start.js";
+import { findingsOfFile } from "./scan/findings.js";
 import {
   findReference,
   findUsualHeader,
@@ -78,6 +84,8 @@ type ReadOptions = ReadCsvOptions<unknown> &
   Pick<ReadSettings, "readsTimesAsText"> & {
     /** The zone of text without one, if a SQL session reads the files. */
     readonly timeZone?: string | undefined;
+    /** The result of `sampleRecordFiles`, if the files are only some of the read. */
+    readonly findings?: CsvFindings | undefined;
   };
 
 /** The largest range, as in `textFile`. */
@@ -116,13 +124,40 @@ export function readRecordFiles<T>(
   format: FileFormat,
   files: readonly InputFile[],
   method: string,
-  options: ReadCsvOptions<T> & Pick<ReadOptions, "timeZone">,
+  options: ReadCsvOptions<T> & Pick<ReadOptions, "timeZone" | "findings">,
   usedFields?: readonly string[],
 ): RDD<T> {
   return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, {
     ...options,
     usedFields,
   }) as RDD<T>;
+}
+
+/**
+ * Finds the formats of the numbers and dates that the schema of CSV files declares. `explain` describes the first file.
+ *
+ * @param options accepted by `checkFormatOptions`. Their `findings` are those of a stream's earlier files.
+ * @throws INVALID_DATA if a column can be read in two ways
+ */
+export async function sampleRecordFiles(
+  call: SampleCall,
+  format: FileFormat,
+  files: readonly InputFile[],
+  options: ReadCsvOptions<unknown> & Pick<ReadOptions, "findings">,
+): Promise<{ findings: CsvFindings; explain(): Promise<string | undefined> }> {
+  const settings = readSettings(call.context, format, `${format}File`, options);
+  const listed = withEncoding(files, settings);
+  const findings = await sample(listed, settings, call, options.findings);
+  const [first] = format === "csv" || format === "json" ? listed : [];
+  return { findings, explain: async () => first && findingsOfFile(first, settings, findings, call) };
+}
+
+async function sample(files: readonly InputFile[], { csv, type }: ReadSettings, call: SampleCall, known?: CsvFindings) {
+  return csv === undefined ? NO_FINDINGS : sampleCsv(files, csv, declaredColumns(type) ?? [], call, known);
+}
+
+function withEncoding(files: readonly InputFile[], { transcodedFrom: encoding }: ReadSettings): readonly InputFile[] {
+  return encoding === undefined ? files : files.map((file) => ({ ...file, encoding }));
 }
 
 /** The records of a source, for a stream that sets the bad ones aside. */
@@ -139,18 +174,17 @@ export function readRecordsOrBad(
   format: FileFormat,
   files: readonly InputFile[],
   method: string,
-  options: ReadCsvOptions<unknown>,
+  options: ReadCsvOptions<unknown> & Pick<ReadOptions, "findings">,
 ): CheckedRecords {
   const settings = readSettings(context, format, method, options);
   const { minPartitions = 1 } = options;
-  const encoding = settings.transcodedFrom;
-  const listed = encoding === undefined ? files : files.map((file) => ({ ...file, encoding }));
+  const listed = withEncoding(files, settings);
   const plan = (planner: Planner) =>
     planPartitions(
       context,
       planner,
       listed,
-      { minPartitions, packedMin: minPartitions, setsFilesAside: true },
+      { minPartitions, packedMin: minPartitions, setsFilesAside: true, findings: options.findings },
       settings,
     );
   const read = (readRowsOrBad<InputPartition>).bind(undefined, readRanges.bind(undefined, settings));
@@ -183,19 +217,26 @@ function recordSource(
   const settings = readSettings(context, format, method, options);
   const { includeHidden } = options;
   let listed: readonly InputFile[] = [];
+  let partitions: readonly InputPartition[] = [];
   const plan = async (planner: Planner, parallelism = servicesOf(context, method).parallelism) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input, { includeHidden });
     if (!("files" in input))
       declareListings(rows, [{ paths: input, subdirectories: "partitions", includeHidden, files: listed }]);
-    if (settings.transcodedFrom !== undefined)
-      listed = listed.map((file) => ({ ...file, encoding: settings.transcodedFrom }));
+    listed = withEncoding(listed, settings);
     const minPartitions = minPartitionsFor(
       listed.reduce((sum, { size }) => sum + size, 0),
       parallelism,
     );
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, parallelism.slots);
-    return planPartitions(context, planner, listed, { minPartitions, packedMin }, settings);
+    partitions = await planPartitions(
+      context,
+      planner,
+      listed,
+      { minPartitions, packedMin, findings: options.findings },
+      settings,
+    );
+    return partitions;
   };
   const rows: RDD<unknown> = createSource(
     context,
@@ -208,6 +249,11 @@ function recordSource(
     },
   );
   declareFacts(rows, { morePartitions: adviseMinPartitions });
+  if (format === "csv" || format === "json")
+    declareFindings(rows, async () => {
+      const [{ ranges: [range] = [], findings = NO_FINDINGS } = {}] = partitions;
+      return range && findingsOfFile(range.file, settings, findings, { context, collect: (rdd) => rdd.collect() });
+    });
   let type: ValueType | undefined;
   const findType = async (planner: Planner) => {
     await planner.numPartitions(rows);
@@ -372,6 +418,20 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
       );
   }
   warnOfRepeatedTransforms(schema, "reader", method);
+  const { skip, footer, decimal, dateFormat, timestampFormat } = options;
+  for (const [name, given] of Object.entries({ dateFormat, timestampFormat })) {
+    if (given !== undefined && !isDateFormat(given))
+      throw invalidOptions(method, `${name} needs a year, and may have ${DIRECTIVE_NAMES.join(" ")} once each`);
+  }
+  if (type === undefined && (decimal ?? dateFormat ?? timestampFormat) !== undefined)
+    throw invalidOptions(
+      method,
+      "decimal, dateFormat and timestampFormat need a schema, because all fields are text without one",
+    );
+  // Settings that are not stated have no key, because `durable` compares them with those of earlier versions.
+  const layout = Object.entries({ skip, footer, decimal, dateFormat, timestampFormat }).filter(
+    ([, it]) => it !== undefined,
+  );
   const canonical = canonicalEncoding(options.encoding ?? "utf-8");
   const named = canonical === "utf-8" ? undefined : canonical;
   if (named !== undefined && !/^\p{ASCII}*$/u.test(nullValue))
@@ -392,30 +452,43 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     badRecords,
     pathColumn: options.pathColumn,
     isMultiLineJson: format === "json" && options.multiLine === true,
+    ...(format === "json" && options.multiLine === false && { isJsonLines: true }),
     csv:
       format === "csv"
-        ? { ...csvCharacters(options, method), encoding, header, multiLine, hasDefaultSep: options.sep === undefined }
+        ? {
+            ...csvCharacters(options, method),
+            encoding,
+            header,
+            multiLine,
+            hasDefaultSep: options.sep === undefined,
+            ...Object.fromEntries(layout),
+          }
         : undefined,
   };
+}
+
+interface PartitionRequest extends Pick<ReadOptions, "findings"> {
+  readonly minPartitions: number;
+  readonly packedMin: number;
+  readonly setsFilesAside?: boolean;
 }
 
 async function planPartitions(
   context: VolleyContext,
   planner: Planner,
   listed: readonly InputFile[],
-  { minPartitions, packedMin, setsFilesAside }: { minPartitions: number; packedMin: number; setsFilesAside?: boolean },
-  { format, csv, type, isMultiLineJson, pathColumn }: ReadSettings,
+  { minPartitions, packedMin, setsFilesAside, findings: given }: PartitionRequest,
+  settings: ReadSettings,
 ): Promise<InputPartition[]> {
+  const { format, csv, type, isMultiLineJson, pathColumn } = settings;
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
   if (type === undefined) requireSamePartitionKeys(files);
 
-  // The search for the starts of records takes one separator.
-  const [dialect, ...others] = csv === undefined ? [] : files.map((file) => settingsFor(file, csv));
-  const isSplittable = !isMultiLineJson && others.every(({ sep }) => sep === dialect?.sep);
-  let ranges = isSplittable ? split(files, minPartitions) : splitFiles(files, Number.POSITIVE_INFINITY);
-  if (dialect?.multiLine === true && dialect.quote !== "")
-    ranges = await alignCsvRanges(context, ranges, dialect, planner);
+  const findings = given ?? (await sample(files, settings, { context, collect: (rdd) => planner.collect(rdd) }));
+  let ranges = isMultiLineJson ? splitFiles(files, Number.POSITIVE_INFINITY) : split(files, minPartitions);
+  if (csv?.multiLine === true && csv.quote !== "")
+    ranges = await alignRanges(context, ranges, scanCsvRange.bind(undefined, csv, declaredColumns(type)), planner);
 
   // CSV files have no types, so a schema alone decides whether they fit.
   const comparesFiles = files.length > 1 && format !== "json" && (format !== "csv" || type === undefined);
@@ -430,6 +503,7 @@ async function planPartitions(
   return pack(ranges, files, packedMin).map((packed) => ({
     ranges: packed,
     reference,
+    ...((findings.formats.length > 0 || findings.isSepFound) && { findings }),
     shownPaths: shownPathsOf(packed),
   }));
 }

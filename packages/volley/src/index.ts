@@ -29,6 +29,7 @@ export type { Dependency } from "@volley/engine/rdd/dependency.js";
 export type {
   BadRecord,
   BadRecordsOption,
+  CsvLayoutOptions,
   DeltaCommit,
   DeltaHistoryEntry,
   DeltaLogOptions,
@@ -61,5 +62,5 @@ export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js
 export type { VectorBlock } from "@volley/engine/runtime/rows/vector-packer.js";
 export type { Resource } from "@volley/engine/runtime/slot/resource.js";
 export { TaskContext } from "@volley/engine/runtime/task/task-context.js";
-export type { FileOptions, Paths, TextFileOptions } from "./context/source-arguments.js";
+export type { EncodingOptions, FileOptions, Paths, TextFileOptions } from "./context/source-arguments.js";
 export { VolleyContext } from "./context/volley-context.js";

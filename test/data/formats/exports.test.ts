@@ -38,8 +38,8 @@ describe("text", () => {
     expect(await vc[`${format}File`](path, { encoding, minPartitions: 4 }).collect()).toEqual(rows);
     expect(await session.read[format as "csv"](path, { encoding }).collect()).toEqual(rows);
     expect(await session.read[format as "csv"](path, { encoding, schema }).collect()).toEqual(rows);
-    await expect(vc[`${format}File`](path).count()).rejects.toThrow("encoding");
-    await expect(session.read[format as "csv"](path).collect()).rejects.toThrow();
+    expect(await vc[`${format}File`](path).collect()).toEqual(rows);
+    expect(await session.read[format as "csv"](path).collect()).toEqual(rows);
   });
 
   it("in a single-byte encoding is read by SQL, and invalid bytes are rejected", async () => {

@@ -26,15 +26,15 @@ it.each([
   [";", "name;delay\na;1\n"],
   [";", '"name";"delay"\n"a";1\n'],
   ["\t", "name\tdelay\na\t1\n"],
-])("suggests the separator %j for %j", async (sep, text) => {
+])("needs no hint for the separator %j in %j", async (sep, text) => {
   const path = put(`separated-${text.length}-${sep === ";"}.csv`, text);
-  for (const action of [
-    () => vc.csvFile(path, { schema }).collect(),
-    () => vc.csvFile(path, { schema, header: false }).collect(),
-    () => session.read.csv(path, { schema: typeNames }).collect(),
-    () => session.read.csv(path).select("delay").collect(),
+  for (const rows of [
+    vc.csvFile(path, { schema }),
+    session.read.csv(path, { schema: typeNames }),
+    session.read.csv(path),
   ])
-    expect(await messageOf(action())).toContain(`sep: ${JSON.stringify(sep)}`);
+    expect(await rows.collect()).toEqual([{ name: "a", delay: 1 }]);
+  expect(await vc.csvFile(path, { schema, header: false, skip: 1 }).collect()).toEqual([{ name: "a", delay: 1 }]);
 });
 
 it("suggests nothing for other bad values", async () => {

@@ -68,7 +68,7 @@ describe("csvFile", () => {
         .csvFile(put("values.csv", `v\n${texts.join("\n")}\n`), { schema: z.object({ v: type }), badRecords: "skip" })
         .map(({ v }) => v)
         .collect();
-    expect(await read(z.number(), ["1e3", "-.5", "", " 1", "0x10", "NaN", "1.2.3", "-"])).toEqual([1000, -0.5]);
+    expect(await read(z.number(), ["1e3", "-.5", "", " 1", "0x10", "NaN", "1.2.3", "-"])).toEqual([1000, -0.5, 1]);
     expect(await read(z.bigint(), ["-9007199254740993", "1.0", ""])).toEqual([-9007199254740993n]);
     expect(await read(z.boolean(), ["true", "false", "1", "yes"])).toEqual([true, false]);
     const dates = ["0050-03-01", "2024-02-29 10:00", "2024-01-01T00:00:00.1239+05:30", "2023-02-29", "1/2/2024", "5"];
@@ -143,7 +143,9 @@ describe("input that could be misread", () => {
     "does not skip a whole file that is one JSON value (%#)",
     async (text) => {
       const rows = vc.jsonFile(put(`whole-${text.length}.json`, text), { schema: Person, badRecords: "skip" });
-      await expect(rows.count()).rejects.toThrow("the file is one JSON array or object");
+      expect(await rows.collect()).toEqual([{ name: "a", age: 1 }]);
+      const lines = vc.jsonFile(put(`whole-${text.length}.jsonl`, text), { schema: Person, badRecords: "skip" });
+      await expect(lines.count()).rejects.toThrow("is one JSON array or object");
     },
   );
 
@@ -318,8 +320,11 @@ it("converts the fields of unions, intersections and sets", async () => {
 it.each(['[\n{"a":1},\n{"a":2}\n]', '\ufeff[{"a":1},\n{"a":2}\n]'])(
   "never skips the lines of the array %j",
   async (text) => {
-    const rdd = vc.jsonFile(put("array.json", text), { badRecords: "skip" });
-    await expect(rdd.count()).rejects.toThrow("the file is one JSON array");
+    const path = put("array.json", text);
+    expect(await vc.jsonFile(path, { badRecords: "skip" }).collect()).toEqual([{ a: 1 }, { a: 2 }]);
+    await expect(vc.jsonFile(path, { badRecords: "skip", multiLine: false }).count()).rejects.toThrow(
+      "is one JSON array",
+    );
   },
 );
 

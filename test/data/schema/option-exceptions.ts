@@ -14,7 +14,7 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
     direction: "read",
     options: ["enforceSchema"],
     notIn: ["RDDs", "streams"],
-    why: "It applies to type names. With zod, pass `header: false` to go by position.",
+    why: "It applies to type names, which belong to DuckDB's reader, as does a `sep` of several bytes. With zod, pass `header: false` to go by position.",
   },
   { direction: "read", options: ["columns"], notIn: ["DataFrames"], why: "Use `select`." },
   {
@@ -22,12 +22,6 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
     options: ["minPartitions"],
     notIn: ["DataFrames", "streams"],
     why: "The session or the query decides the partitions.",
-  },
-  {
-    direction: "read",
-    options: ["dateFormat", "timestampFormat"],
-    notIn: ["RDDs", "streams"],
-    why: "They belong to DuckDB's reader, as do type names and a `sep` of several bytes. Use a zod transform.",
   },
   {
     direction: "read",

@@ -38,7 +38,6 @@ const TEXTS: readonly (readonly [string, ColumnKind, [string, string], unknown[]
   ["letter", "text", ["T", "F"]],
   ["hex", "text", ["0x1F", "0x20"]],
   ["grouped", "text", ["1_000", "2_000"]],
-  ["padded", "text", [" 1", "2 "]],
   ["loose", "text", ["2026-1-5", "2026-01-06"]],
   ["leap", "text", ["2026-02-29", "2026-02-28"]],
   ["uuid", "text", ["A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11", "a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a12"]],
@@ -58,7 +57,17 @@ describe("text has one grammar", () => {
       rows: [0, 1].map(textRow),
     });
     const named = new Set(warnings.map((warning) => /column "(\w+)" as text/.exec(warning)?.[1]));
-    expect([...named]).toEqual(["dial", "version", "padded"]);
+    expect([...named]).toEqual(["dial", "version"]);
+  });
+
+  it("but the numbers of CSV may be padded", async () => {
+    const rows = [{ padded: 1 }, { padded: 2 }];
+    await expectOneMeaning({
+      format: "csv",
+      path: fileOf("csv", "padded\n 1\n2 "),
+      columns: [["padded", "integer"]],
+      rows,
+    });
   });
 
   it("in the names of directories", async () => {
@@ -239,7 +248,7 @@ describe("a reading that can surprise has one warning", () => {
     ["version=1.10 is read as", () => session.read.csv(directoryOf({ "version=1.10/a.csv": "id\n1\n" })).count()],
     ["such as _export.csv", () => vc.csvFile(directoryOf({ "_export.csv": "id\n1\n" })).count()],
     ["such as _b.csv", () => session.read.csv(directoryOf({ "a.csv": "id\n1\n", "_b.csv": "id\n2\n" })).count()],
-    ['is named "ID"', () => vc.csvFile(fileOf("csv", "ID,b\n1,2\n"), { schema: optionalId }).count()],
+    ['is named "ID"', () => vc.csvFile(directoryOf({ "ID=1/a.csv": "b\n2\n" }), { schema: optionalId }).count()],
   ])("%s", async (words, read) => {
     const warnings = warningsOf(vc);
     await read();
@@ -259,7 +268,7 @@ describe("a reading that can surprise has one warning", () => {
 describe("a header states the names", () => {
   it.each([
     ["id,,note,Note, ,note2", {}, ["id", "_c1", "note2_", "Note3", "_c4", "note2"]],
-    ['\ufeff"a ""b""", c,"d,e"', {}, ['a "b"', " c", "d,e"]],
+    ['\ufeff"a ""b""", c,"d,e"', {}, ['a "b"', "c", "d,e"]],
     ["\n\nfirst,second", {}, ["first", "second"]],
     ["", { header: false }, ["_c0", "_c1"]],
   ])("%j", async (header, options, names) => {
@@ -339,7 +348,7 @@ describe("reading nothing is not silent", () => {
   it("a file whose records are all bad, but not a part of a file", async () => {
     const warnings = warningsOf(vc);
     const schema = z.object({ day: z.date() });
-    const text = `day\n${"01/31/2026\n".repeat(200)}`;
+    const text = `day\n${"end of 2026\n".repeat(200)}`;
     const some = fileOf("csv", `${text}2026-01-31\n`);
     expect(await vc.csvFile(some, { schema, badRecords: "skip", minPartitions: 5 }).count()).toBe(1);
     expect(warnings).toEqual([]);

@@ -29,14 +29,29 @@ export function sqlCommand(): Command {
     .option("--catalog <name=directory>", "a warehouse that is the catalog of that name; may be repeated", addPath)
     .option("--table <name=path>", "a file, directory or glob to query under that name; may be repeated", addPath)
     .option("--limit <rows>", "the number of rows to print", positiveInteger, 100)
-    .option("--sep <text>", "CSV: the separator, or \\t for a tab (default: a comma, or a tab in .tsv files)")
+    .option("--sep <text>", "CSV: the separator, or \\t for a tab (default: the one in the header)")
     .option("--no-header", "CSV: the first line is a row, and the columns are column0, column1 and so on")
     .option("--quote <character>", 'CSV: the quote character, or "" for none')
     .option("--escape <character>", "CSV: the character before a quote inside a quoted field")
     .option("--null-value <text>", "CSV: the text of a null value")
+    .option("--skip <rows>", "CSV: the number of rows above the header", Number)
+    .option("--footer <lines>", "CSV: the number of lines at the end that are no rows, such as totals", Number)
+    .option("--decimal <mark>", 'CSV: the decimal mark of numbers, "." or ","')
+    .option("--date-format <format>", "CSV: the strptime format of dates, such as %m/%d/%Y")
+    .option("--timestamp-format <format>", "CSV: the strptime format of timestamps")
+    .option("--multi-line", "JSON: values may span lines, and the elements of arrays are rows")
+    .option("--no-multi-line", "JSON: each line is a row")
     .option("--encoding <name>", "CSV and JSON: the encoding, such as windows-1252 (default: UTF-8)")
     .addOption(masterOption())
     .action(runQuery);
+}
+
+/** Matches the advice of a reader's error, such as `dateFormat: "%d.%m.%Y"`. */
+const READER_OPTION =
+  /(?<=(?:[Pp]ass|or) )(skip|footer|decimal|dateFormat|timestampFormat|nullValue|sep|quote|escape): /g;
+
+function asFlag(_: string, option: string): string {
+  return `--${option.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} `;
 }
 
 function addPath(text: string, earlier: readonly NamedPath[] = []): NamedPath[] {
@@ -68,6 +83,7 @@ async function runQuery(query: string, flags: Flags): Promise<void> {
     const mayNeedTable = VolleyError.is(error, "SQL_ANALYSIS") || VolleyError.is(error, "SQL_UNSUPPORTED");
     if (script === undefined && tables.length === 0 && mayNeedTable)
       error.message += "\nTo query a file, name it with --table NAME=PATH.";
+    if (VolleyError.is(error)) error.message = error.message.replace(READER_OPTION, asFlag);
     throw error;
   } finally {
     await vc.stop();
@@ -96,15 +112,15 @@ async function readTable(vc: VolleyContext, session: SqlSession, path: string, c
     if (hasLog) return session.read.delta(path);
     throw error;
   }
-  const extension = /\.(csv|tsv|json|jsonl|ndjson|parquet)(\.\w+)?$/i.exec(first?.path ?? path)?.[1]?.toLowerCase();
+  const extension = /\.(csv|tsv|txt|json|jsonl|ndjson|parquet)(\.\w+)?$/i.exec(first?.path ?? path)?.[1]?.toLowerCase();
   if (extension === undefined) {
-    const expected = ".csv, .tsv, .json, .jsonl, .ndjson or .parquet";
+    const expected = ".csv, .tsv, .txt, .json, .jsonl, .ndjson or .parquet";
     throw new VolleyError(
       "INVALID_ARGUMENT",
       `the format of ${first?.path ?? path} is unknown; use files named ${expected}`,
     );
   }
   if (extension === "parquet") return session.read.parquet(path);
-  if (extension.includes("json")) return session.read.json(path, { encoding: csv.encoding });
-  return session.read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") ?? (extension === "tsv" ? "\t" : ",") });
+  if (extension.includes("json")) return session.read.json(path, { encoding: csv.encoding, multiLine: csv.multiLine });
+  return session.read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") });
 }

@@ -3,6 +3,7 @@
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
+import { findingsOf } from "@volley/engine/lineage/source-findings.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
 import { PARTITIONER_BINDING, partitioningBindings } from "@volley/engine/operators/shuffle/partitioning.js";
@@ -69,7 +70,8 @@ export class Plans implements PlanServices {
 
   async explain(node: RddNode): Promise<string> {
     this.#parts.driver.assertRunning();
-    return explainJob(await this.#parts.runner.explain({ node, sink: collect(), site: new CallSite("explain") }));
+    const job = await this.#parts.runner.explain({ node, sink: collect(), site: new CallSite("explain") });
+    return explainJob(job, await findingsOf(node));
   }
 
   async toDebugString(node: RddNode): Promise<string> {

@@ -37,7 +37,7 @@ export const WARNINGS = {
   ROUNDED_COLUMN_SAVED: { kind: "error", doc: "A column that was rounded when it was read would replace its source, or is the key of an upsert. Read it as text. To accept the rounding of a column that is not a key, declare it as `z.date()` or `z.number()`." },
   VALUE_OUT_OF_RANGE: { kind: "error", doc: "A whole decimal is above 2^53, or a day is beyond the range of a Date. Cast it to `VARCHAR`, or the decimal to `DOUBLE`." },
   TIME_ZONE_ASSUMED: { kind: "loss", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
-  FORMAT_MISMATCH: { kind: "loss", doc: "A file seems to have another separator, header or layout, or all its records were skipped as bad. Correct the options of the reader." },
+  FORMAT_MISMATCH: { kind: "loss", doc: "`enforceSchema` reads the columns of a file in another order than its header, or all its records were skipped as bad. Correct the options of the reader." },
   FIELD_NOT_READ: { kind: "loss", doc: "A field of the schema or of a file gets no values. Check its name and case, or pass `mergeSchema`." },
   COLUMNS_LEFT_OUT: { kind: "error", doc: "A query returns all columns, or a whole struct, of Parquet files of which later ones have more. Pass `mergeSchema` or a `schema`." },
   TRANSFORM_REPEATED: { kind: "error", doc: "A writer's schema changes a value that the same transform has made in the reader. Describe the stored rows without the transform." },

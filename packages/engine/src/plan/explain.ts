@@ -3,9 +3,11 @@
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
 import { describeSharing } from "./sharing-notes.js";
 
-export function explainJob(job: PlannedJob): string {
+/** `findings` are what the sources have found out about their files. */
+export function explainJob(job: PlannedJob, findings: readonly string[] = []): string {
   return [
     `Job: ${job.description}, ${job.stages.length} ${job.stages.length === 1 ? "stage" : "stages"}`,
+    ...findings,
     ...job.stages.map(explainStage),
   ].join("\n\n");
 }

@@ -51,17 +51,31 @@ export interface ReadRecordsOptions<T> {
 
 /** The options of `jsonFile`, which `csvFile` also has. */
 export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
-  /** "utf-8" (the default), or another encoding of `textFile`. Files are split only if it has one byte per character. */
+  /** An encoding of `textFile`. The default is UTF-8, or what a byte order mark says. Of others, only single-byte ones are split. */
   readonly encoding?: string | undefined;
-  /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
+  /** Whether a value may span lines, and the elements of an array are rows. By default, the start of each file decides. */
   readonly multiLine?: boolean | undefined;
 }
 
+/** What the readers of CSV otherwise find out from the files. */
+export interface CsvLayoutOptions {
+  /** The number of rows above the header, including empty ones. By default, a schema's names are searched in 20 rows. */
+  readonly skip?: number | undefined;
+  /** The number of lines at the end that are no rows, such as totals. By default, only final rows of bare separators are. */
+  readonly footer?: number | undefined;
+  /** The decimal mark of numbers, which may then also have groups of digits and a currency. */
+  readonly decimal?: "." | "," | undefined;
+  /** The `strptime` format of dates, such as "%m/%d/%Y". The default is ISO 8601, or the one format that the first rows have. */
+  readonly dateFormat?: string | undefined;
+  /** Like `dateFormat`, for timestamps, such as "%m/%d/%Y %H:%M". */
+  readonly timestampFormat?: string | undefined;
+}
+
 /** The options of `csvFile`. */
-export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T> {
+export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T>, CsvLayoutOptions {
   /** Whether each file begins with the column names (the default). If not, they are the schema's, or `_c0`, `_c1`... */
   readonly header?: boolean | undefined;
-  /** The field separator, one ASCII character. The default is a comma, or a tab in a file that ends in `.tsv`. */
+  /** The field separator, one ASCII character. By default, each file's header shows a comma, a semicolon, a tab or a bar. */
   readonly sep?: string | undefined;
   /** The quote, one ASCII character, or "" for no quoting. The default is a double quote. */
   readonly quote?: string | undefined;
@@ -183,6 +197,8 @@ export interface SaveCsvOptions extends SaveRecordsOptions {
   readonly sep?: string | undefined;
   /** The text of null and undefined. A value with the same text is quoted. The default is the empty string. */
   readonly nullValue?: string | undefined;
+  /** Writes a byte order mark, and an apostrophe before each string that a spreadsheet would compute, such as `=1+1`. */
+  readonly forSpreadsheet?: boolean | undefined;
 }
 
 /** @internal Returns the `minPartitions` of a source once the size of its files is known. */

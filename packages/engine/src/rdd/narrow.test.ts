@@ -144,6 +144,8 @@ describe("functions over partitions", () => {
   test("pipe writes rows as lines", async () => {
     const rdd = new LocalContext().parallelize(["é", 1, { a: 1n }, [1, 2]], 2);
     expect(await rdd.pipe("cat").collect()).toEqual(["é", "1", '{"a":1}', "[1,2]"]);
+    expect(await rdd.pipe("'cat'").count()).toBe(4);
+    expect(() => rdd.pipe("grep it's")).toThrow("not closed");
     await expect(rdd.pipe(["false"]).collect()).rejects.toMatchObject({ code: "PROCESS_FAILED" });
   });
 });

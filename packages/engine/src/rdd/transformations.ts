@@ -195,14 +195,14 @@ export abstract class Transformations<T> extends RddBase {
   /**
    * Pipes each partition through an external process and returns its output lines. Rows are written to standard input,
    * one per line, formatted as in `saveAsTextFile`. No shell is used: the command is an array of arguments, or a string
-   * that is split on whitespace. A nonzero exit status fails the task with PROCESS_FAILED.
+   * that is split on whitespace outside single and double quotes. A nonzero exit status fails the task with PROCESS_FAILED.
    *
    * @param env environment variables to add to those of the executor
    * @example lines.pipe(["grep", "-v", "^#"])
    * @see Spark's RDD.pipe
    */
   pipe(command: string | readonly string[], env: Readonly<Record<string, string>> = {}): RDD<string> {
-    const words: unknown = typeof command === "string" ? command.split(/\s+/).filter((word) => word !== "") : command;
+    const words: unknown = typeof command === "string" ? splitCommand(command) : command;
     if (!Array.isArray(words) || words.length === 0 || words.some((word) => typeof word !== "string")) {
       throwInvalid("pipe takes a command: a string or an array of strings");
     }
@@ -239,4 +239,13 @@ export abstract class Transformations<T> extends RddBase {
     this.services.assertRunning();
     return new RDDBarrier<T>(this as unknown as RDD<T>);
   }
+}
+
+/** Quotes group words, as in PySpark. A backslash is ordinary text, so that paths of Windows stay whole. */
+function splitCommand(command: string): string[] {
+  const quoted = /'([^']*)'|"([^"]*)"/g;
+  if (/['"]/.test(command.replace(quoted, "")))
+    throwInvalid("pipe: the command has a quote that is not closed. Pass its arguments as an array");
+  const words = command.match(/(?:[^\s'"]|'[^']*'|"[^"]*")+/g) ?? [];
+  return words.map((word) => word.replace(quoted, "$1$2"));
 }

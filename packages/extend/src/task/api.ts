@@ -24,14 +24,21 @@ export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
-export { nullValueHint, separatorHint } from "@volley/engine/runtime/text/csv-hints.js";
-export { requireText } from "@volley/engine/runtime/text/file-signatures.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";
+export { nullValueHint } from "@volley/engine/runtime/text/null-value-hint.js";
+export {
+  ENCODING_ADVICE,
+  type OpenText,
+  openText,
+  type TextDecoding,
+  toUtf8,
+} from "@volley/engine/runtime/text/open-text.js";
 export { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requirePeer } from "@volley/storage/peers/require-peer.js";
+export { scanFileRange } from "./csv-boundaries.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileLines, readFileRange, readObject, writeObject } from "./files.js";

@@ -21,7 +21,10 @@ function* chunksOf(bytes: Buffer, start: number, size: number) {
 
 function piecesOf(bytes: Buffer, cuts: readonly number[], chunkBytes: number): Buffer[] {
   const splits = [0, ...cuts].map((start, i) => ({ start, length: (cuts[i] ?? bytes.length) - start }));
-  const aligned = alignSplits(splits, (split) => scanQuotes((at) => chunksOf(bytes, at, chunkBytes), split, DIALECT));
+  const contentStart = bytes.toString().startsWith("\ufeff") ? 3 : 0;
+  const aligned = alignSplits(splits, (split) =>
+    scanQuotes((at) => chunksOf(bytes, at, chunkBytes), split, DIALECT, contentStart),
+  );
   return aligned.map(({ start, length }) => bytes.subarray(start, start + length));
 }
 

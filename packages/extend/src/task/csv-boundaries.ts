@@ -5,6 +5,7 @@
  */
 
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
+import { openText } from "@volley/engine/runtime/text/open-text.js";
 import { type CsvDialect, CsvQuotes, QUOTE_STATES, type QuoteState } from "./csv-quotes.js";
 import { readFile } from "./files.js";
 
@@ -31,12 +32,21 @@ interface ByteRange {
 }
 
 const LF = 10;
-const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
+const HEAD_BYTES = 1024;
 
-/** Scans a range of a file in a task, and returns the result as the task's only row. */
-export function scanFileRange(dialect: CsvDialect, range: FileRange): [QuoteScan] {
+/** Scans a range of a file in a task, and returns the result as the task's only row. Records begin at `contentStart`. */
+export function scanFileRange(dialect: CsvDialect, range: FileRange, contentStart: number): [QuoteScan] {
   const end = range.start + range.length;
-  return [scanQuotes((start) => readFile(range.file, { start, expectedLength: end - start }), range, dialect)];
+  return [
+    scanQuotes((start) => readFile(range.file, { start, expectedLength: end - start }), range, dialect, contentStart),
+  ];
+}
+
+/** Like `scanFileRange`, for a file whose records begin with its text. */
+export function scanTextRange(dialect: CsvDialect, range: FileRange): [QuoteScan] {
+  const text = openText(readFile(range.file, { expectedLength: HEAD_BYTES }), range.file.path);
+  text.bytes.close();
+  return scanFileRange(dialect, range, text.start);
 }
 
 /** Scans one split. `readFrom` returns the bytes of the file from an offset, and is called once. */
@@ -44,14 +54,13 @@ export function scanQuotes(
   readFrom: (offset: number) => Iterable<Uint8Array>,
   { start, length }: ByteRange,
   dialect: CsvDialect,
+  contentStart = 0,
 ): QuoteScan {
-  // The scan needs the byte before the split, and near the start of the file also the byte order mark.
-  let position = start <= BYTE_ORDER_MARK.length ? 0 : start - 1;
-  let contentStart = 0;
+  // The scan needs the byte before the split.
+  let position = Math.max(0, start - 1);
   let previous = LF;
   let trackers: Tracker[] | undefined;
   for (const chunk of readFrom(position)) {
-    if (position === 0 && BYTE_ORDER_MARK.every((byte, i) => chunk[i] === byte)) contentStart = BYTE_ORDER_MARK.length;
     const from = Math.max(0, start - position, contentStart - position);
     const bytes = chunk.subarray(from, start + length - position);
     if (from > 0 && position + from > contentStart) previous = chunk[Math.min(from, chunk.length) - 1]!;
@@ -110,7 +119,7 @@ export function alignSplits<S extends ByteRange>(
   for (const split of splits) {
     const isFirst = split.start === firstByteOf(split);
     if (isFirst) state = "afterLineFeed";
-    // A split has no scan if it is a whole file or lies within the byte order mark.
+    // A split has no scan if it is a whole file or lies before the first record.
     const result: ScanResult | undefined = scanOf(split)[state];
     state = result?.endState ?? state;
     const end = split.start + split.length;

@@ -7,9 +7,9 @@ import { countedChunks } from "@volley/engine/runtime/files/counted-chunks.js";
 import { type DirectoryHandle, type InputFile, lengthInFile } from "@volley/engine/runtime/files/stored-files.js";
 import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
 import type { FileSplit, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import { type TextDecoding, toUtf8 } from "@volley/engine/runtime/text/open-text.js";
 import { readLines } from "@volley/engine/runtime/text/text-lines.js";
 import type { FileRange } from "./csv-boundaries.js";
-import { toUtf8 } from "./to-utf8.js";
 
 /** The options of `readFile`. */
 export interface ReadFileOptions {
@@ -47,7 +47,7 @@ export function readFile(file: InputFile, options: ReadFileOptions = {}): Genera
     codec: file.codec,
     reusesBuffer,
   });
-  return file.encoding === undefined ? chunks : toUtf8(chunks, file.encoding, file.path);
+  return file.encoding === undefined ? chunks : toUtf8(chunks, file.path, { encoding: file.encoding });
 }
 
 /**
@@ -107,13 +107,13 @@ export function writeObject(directory: DirectoryHandle, name: string, bytes: Uin
 }
 
 /** @internal Reads the lines of a range from `splitFiles`, as `textFile` does. */
-export function* readFileLines({ file, start, length }: FileRange): Generator<string> {
+export function* readFileLines({ file, start, length }: FileRange, decoding?: TextDecoding): Generator<string> {
   // A split owns the lines that begin after its first byte, so the first one starts at the line break before it.
   const shift = start > 0 && start === file.firstByte ? 1 : 0;
   // A split at offset 0 also owns the line there.
   let skipsLine = start === 1 && shift === 1;
   const split = { ...splitOf(file, start - shift, length + shift), codec: file.codec };
-  for (const lines of readLines(taskIo("readFileLines"), [split])) {
+  for (const lines of readLines(taskIo("readFileLines"), [split], decoding)) {
     yield* skipsLine ? lines.slice(1) : lines;
     skipsLine &&= lines.length === 0;
   }

@@ -54,6 +54,14 @@ const ENCODING: OptionRule = [
   (value) => typeof value === "string" && canonicalEncoding(value) !== undefined,
   'the name of an encoding, such as "utf-16" or "windows-1252"',
 ];
+const LINES: OptionRule = [
+  (value) => Number.isSafeInteger(value) && (value as number) >= 0,
+  "an integer of at least 0",
+];
+const STRPTIME: OptionRule = [
+  (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
+  'a strptime format such as "%m/%d/%Y"',
+];
 const ROOTS: OptionRule = [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"];
 
 /** `csvCharacters` checks how these fit together. */
@@ -107,6 +115,11 @@ const RULES = {
       quote: textOf(1, 'one ASCII character, or "" for no quoting'),
       escape: textOf(1, "one ASCII character other than the separator"),
       multiLine: FLAG,
+      skip: LINES,
+      footer: LINES,
+      decimal: oneOf(".", ","),
+      dateFormat: STRPTIME,
+      timestampFormat: STRPTIME,
     } satisfies Rules<ReadCsvOptions<unknown>>,
     json: { ...READ, ...FILES, encoding: ENCODING, multiLine: FLAG } satisfies Rules<ReadTextRecordsOptions<unknown>>,
     parquet: READ_COLUMN_FILES,
@@ -131,7 +144,7 @@ const RULES = {
     } satisfies Rules<ReadIcebergOptions<unknown>>,
   },
   save: {
-    csv: { ...SAVE_FILES, ...CSV } satisfies Rules<SaveCsvOptions>,
+    csv: { ...SAVE_FILES, ...CSV, forSpreadsheet: FLAG } satisfies Rules<SaveCsvOptions>,
     json: SAVE_FILES,
     parquet: {
       ...SAVE_FILES,

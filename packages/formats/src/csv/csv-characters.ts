@@ -25,11 +25,7 @@ export function csvCharacters(
   return characters;
 }
 
-/**
- * Whether the name of a file says that tabs separate its fields.
- *
- * @internal
- */
+/** Whether the name of a file says that tabs separate its fields. */
 export function isTabSeparated({ path }: { readonly path: string }): boolean {
   return /\.tsv(\.(b?gz|gzip|deflate|zstd?|bz2|bzip2))?$/i.test(path);
 }

@@ -1,92 +1,145 @@
 import { VolleyError } from "volley";
 import type { FileRange, InputFile } from "volley/extend";
-import { describeValueAt, nullValueHint, separatorHint, showValue, warnOnce } from "volley/internal";
+import { describeValueAt, nullValueHint, scanFileRange } from "volley/internal";
 import { isNumeric, textParser, type ValueType } from "volley/schema";
+import { type CsvFindings, NO_FINDINGS, type ValueFormat } from "../base/csv-findings.js";
 import { invalidRecord, Rejection } from "../read/bad-records.js";
-import { isDirectoryColumn } from "../read/directory-columns.js";
 import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
+import { type OpenRange, openRange, restOfFile } from "../read/open-range.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
-import { columnNames, warnOfRepeatedName } from "./column-names.js";
-import { isTabSeparated } from "./csv-characters.js";
+import { formatHint, valueParser } from "./column-formats.js";
+import { warnOfRepeatedName } from "./column-names.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
+import { type CsvDescription, type DeclaredColumn, describeCsv } from "./describe-csv.js";
+import { withoutFooter } from "./footer.js";
+import { requireSameDecimal, type SampleSettings, storedColumns } from "./sample-csv.js";
+import { refuseTotals } from "./totals.js";
 
-export interface CsvReadSettings extends CsvSyntax {
-  readonly header: boolean;
-  /** Whether the user has left out `sep`, so that it depends on the name of a file. */
-  readonly hasDefaultSep: boolean;
-  readonly encoding: string | undefined;
-}
+export interface CsvReadSettings extends SampleSettings, Pick<CsvSyntax, "multiLine"> {}
 
-interface Header {
-  readonly names: readonly string[];
-  /** The fields of the first line, if it is a header. */
-  readonly fields?: readonly string[];
-  /** The records before this offset are the header and the blank lines above it. */
-  readonly dataOffset: number;
-}
-
+/** @internal */
+export const LAYOUT_ADVICE =
+  "If that line is above the header or below the rows, pass skip or footer. Otherwise, check the option sep, and quote the fields that contain it.";
 const TEXT_AFTER_QUOTE = "it has text after its closing quote";
 
 export const csvReader: FormatReader<CsvReadSettings> = {
-  *read(range, context, given) {
-    const settings = settingsFor(range.file, given);
-    const window = new TextWindow(range, { encoding: settings.encoding });
+  *read(given, context, settings) {
+    const opened = openRange(given, settings.encoding);
+    let window: TextWindow | undefined;
     try {
-      const scanner = new CsvScanner(window, settings, context.badRecords.isComplete);
-      const start = startReading(range, scanner, context, settings);
+      if (opened.text.isTranscoded && !opened.isFirst) return;
+      const range = opened.text.isTranscoded ? restOfFile(given.file) : given;
+      const start = startReading(opened, range.file, context, settings);
       if (start === undefined) return;
-      if (start instanceof Rejection) return rejectRange(range, start, context, settings);
-      const { names, fields = [], dataOffset, build } = start;
-      if (context.type === undefined) warnOfRepeatedName(fields, names);
-      const otherSep = names.length === 1 && settings.hasDefaultSep ? separatorHint(names[0]!, settings.sep) : "";
-      if (otherSep !== "")
-        warnOnce("FORMAT_MISMATCH", `A CSV file has only the column ${showValue(names[0])}.${otherSep}`);
+      if (start instanceof Rejection) return rejectRange(opened, range, start, context, settings);
+      const { description, names, build } = start;
+      if (context.type === undefined) warnOfRepeatedName(description.fields, names);
+      const readFrom = (offset: number) => withoutFooter(opened.readFrom(offset), description.footer);
+      window = new TextWindow(range, { encoding: settings.encoding, firstRecord: description.dataStart, readFrom });
+      const scanner = new CsvScanner(window, { ...settings, ...description.quoting }, context.badRecords.isComplete);
       const hint = (reason: string) =>
-        nullValueHint(reason) + separatorHint(names.length === 1 ? names[0]! : scanner.recordText(), settings.sep);
+        nullValueHint(reason) + formatHint(reason) + (/^expected \d+ fields/.test(reason) ? `\n${LAYOUT_ADVICE}` : "");
       const textOf = () => scanner.recordText();
-      let isInData = false;
       window.showProgress(range);
       while (scanner.next()) {
-        isInData ||= scanner.position.offset >= dataOffset;
         // In a file with one column, a blank line is a null.
-        if (!isInData || (scanner.isBlankLine && names.length > 1)) continue;
+        if (scanner.isBlankLine && names.length > 1) continue;
         const row = scanner.damage ?? syntaxProblem(scanner, names) ?? build(scanner);
         if (row instanceof Rejection) context.badRecords.report(scanner.position, row, textOf, hint);
         else yield row;
       }
     } finally {
-      window.close();
+      window?.close();
+      opened.close();
     }
   },
 
-  describe: (file, settings) =>
-    readFileHeader(file, settingsFor(file, settings))?.names.map((name) => ({ name, type: "string" })),
+  describe(file, settings) {
+    const opened = openRange({ file, start: 0, length: Math.min(file.size, 1 << 12) }, settings.encoding);
+    try {
+      const description = describeCsv(opened.text, file, settings, undefined);
+      if (settings.header) requireClosedQuotes(description, file);
+      return description.first && description.names.map((name) => ({ name, type: "string" }));
+    } finally {
+      opened.close();
+    }
+  },
 };
 
-export function settingsFor(file: InputFile, settings: CsvReadSettings): CsvReadSettings {
-  return settings.hasDefaultSep && isTabSeparated(file) ? { ...settings, sep: "\t" } : settings;
+/** Returns the columns of a schema, as far as they matter for the description of a file. */
+export function declaredColumns(type: ValueType | undefined): DeclaredColumn[] | undefined {
+  if (type?.kind !== "struct") return undefined;
+  return type.fields.map(({ name, type }) => ({ name, isRequired: type.isOptional !== true, kind: kindOf(type) }));
+}
+
+function kindOf(type: ValueType): DeclaredColumn["kind"] {
+  if (textParser(type) === undefined || type.allowsString === true) return undefined;
+  if (type.kind === "date") return "date";
+  return isNumeric(type.kind) || type.kind === "bigint" || type.kind === "decimal" ? "number" : "other";
+}
+
+/** In a task, follows the quotes of a range with the separator of its own file. @internal */
+export function scanCsvRange(
+  settings: SampleSettings & { readonly allowsSpaces?: boolean },
+  declared: readonly DeclaredColumn[] | undefined,
+  range: FileRange,
+): ReturnType<typeof scanFileRange> {
+  const { file } = range;
+  const opened = openRange({ file, start: 0, length: Math.min(file.size, 1 << 12) }, settings.encoding);
+  let found = { sep: settings.sep, start: opened.text.start };
+  try {
+    const { quoting, dataStart } = describeCsv(opened.text, file, settings, declared && storedColumns(file, declared));
+    found = { sep: quoting.sep, start: dataStart };
+  } catch (error) {
+    // The task that reads the file reports it.
+    if (!VolleyError.is(error, "INVALID_DATA")) throw error;
+  } finally {
+    opened.close();
+  }
+  return scanFileRange({ ...settings, sep: found.sep }, range, found.start);
 }
 
 /** Returns undefined for an empty file. A stream must get past a wrong header, so it gets a `Rejection` and not an error. */
-function startReading(range: FileRange, scanner: CsvScanner, context: ReadContext, settings: CsvReadSettings) {
+function startReading({ text, isFirst }: OpenRange, file: InputFile, context: ReadContext, settings: CsvReadSettings) {
+  const { badRecords, findings = NO_FINDINGS } = context;
   try {
-    const header = headerOf(range, scanner, context, settings);
-    return header && { ...header, build: csvRowBuilder(range.file, header.names, context, settings.sep) };
+    const all = declaredColumns(context.type);
+    const declared = all && storedColumns(file, all);
+    const description = describeCsv(text, file, settings, declared);
+    const byPosition = settings.header ? undefined : declared?.map(({ name }) => name);
+    if (description.first === undefined && (byPosition === undefined || settings.skip)) return undefined;
+    if (settings.header) requireClosedQuotes(description, file);
+    if (settings.footer === undefined && (isFirst || badRecords.isComplete))
+      refuseTotals(text, file, description, badRecords.areSkipped ? declared : []);
+    if (settings.decimal === undefined && declared?.some(({ kind }) => kind === "number"))
+      requireSameDecimal(text, file, description, findings);
+    const names = byPosition ?? description.names;
+    return { description, names, build: csvRowBuilder(file, names, context, findings) };
   } catch (error) {
-    if (!context.badRecords.isComplete || !VolleyError.is(error, "INVALID_DATA")) throw error;
+    if (!badRecords.isComplete || !VolleyError.is(error, "INVALID_DATA")) throw error;
     return new Rejection(error.message);
   }
 }
 
+function requireClosedQuotes({ first }: CsvDescription, { path }: InputFile): void {
+  if (first?.hasStrayQuote !== true) return;
+  const reason = `the header ${JSON.stringify(first.text.slice(0, 100))} has an unclosed quote, or text after a closing quote`;
+  throw invalidRecord(
+    { path, unit: "byte", offset: first.start },
+    `${reason}. Check the options sep, quote and escape`,
+  );
+}
+
 /** Reports every record, including the header, so that the file can be put together again. */
 function rejectRange(
+  { text, readFrom }: OpenRange,
   range: FileRange,
   rejection: Rejection,
   { badRecords }: ReadContext,
   settings: CsvReadSettings,
 ): void {
-  const window = new TextWindow(range, { encoding: settings.encoding });
+  const window = new TextWindow(range, { encoding: settings.encoding, firstRecord: text.start, readFrom });
   try {
     const scanner = new CsvScanner(window, settings, true);
     while (scanner.next()) {
@@ -101,23 +154,20 @@ function csvRowBuilder(
   file: InputFile,
   names: readonly string[],
   context: ReadContext,
-  sep: string,
+  { formats }: CsvFindings,
 ): RowBuilder<CsvScanner> {
-  const columns = names.map(
-    (name, field): Column<CsvScanner> => ({
+  const nameToFormat = new Map(formats);
+  const columns = names.map((name, field): Column<CsvScanner> => {
+    const format = nameToFormat.get(name);
+    return {
       name,
       type: "string",
       isNeverNull: true,
-      reader: (type) => fieldReader(field, type),
-      inline: (type, isUsed) => inlineReader(field, type, isUsed),
-    }),
-  );
-  try {
-    return rowBuilder(file, columns, context);
-  } catch (error) {
-    if (VolleyError.is(error) && names.length === 1) error.message += separatorHint(names[0]!, sep);
-    throw error;
-  }
+      reader: (type) => fieldReader(field, type, format),
+      inline: format === undefined ? (type, isUsed) => inlineReader(field, type, isUsed) : undefined,
+    };
+  });
+  return rowBuilder(file, columns, context);
 }
 
 function quoteProblem(scanner: CsvScanner): string {
@@ -138,19 +188,32 @@ function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection
   return new Rejection(`expected ${names.length} fields, but found ${fieldCount} in ${text}`);
 }
 
-function fieldReader(field: number, type: ValueType): (scanner: CsvScanner) => unknown {
+function fieldReader(field: number, type: ValueType, format?: ValueFormat): (scanner: CsvScanner) => unknown {
   const allowsNull = type.isNullable === true || type.isOptional === true;
   const forNull = type.isNullable === true ? null : undefined;
-  const parse = textParser(type);
+  const parse = inFormat(textParser(type), format);
   if (parse === undefined) return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : scanner.text(field));
   // pandas quotes a missing value if it is the only field, or if all fields are quoted. It cannot be a number or a date.
   const mayBeQuoted = type.kind !== "bytes" && type.allowsString !== true;
-  if (!isNumeric(type.kind))
+  if (!isNumeric(type.kind) || format !== undefined)
     return (scanner) => (allowsNull && scanner.isNull(field, mayBeQuoted) ? forNull : parse(scanner.text(field)));
   return (scanner) =>
     allowsNull && scanner.isNull(field, mayBeQuoted)
       ? forNull
       : (scanner.shortNumber(field) ?? parse(scanner.text(field)));
+}
+
+/** Text in another format stays text, which the schema rejects. A word, such as NaN, has no format. */
+function inFormat(
+  parse: ReturnType<typeof textParser>,
+  format: ValueFormat | undefined,
+): ReturnType<typeof textParser> {
+  if (parse === undefined || format === undefined) return parse;
+  const plainText = valueParser(format);
+  return (text) => {
+    const plain = plainText(text) ?? (/\d/.test(text) ? undefined : text);
+    return plain === undefined ? text : parse(plain);
+  };
 }
 
 function inlineReader(field: number, type: ValueType, isUsed: boolean): InlineReader<CsvScanner> | undefined {
@@ -165,42 +228,4 @@ function inlineReader(field: number, type: ValueType, isUsed: boolean): InlineRe
     code: () => (allowsNull ? `record.isNull(${field}, true) ? undefined : ${value}` : value),
     convert: (_, scanner) => read(scanner),
   };
-}
-
-/** Returns undefined if the file has only blank lines. */
-function headerOf(range: FileRange, scanner: CsvScanner, { type }: ReadContext, settings: CsvReadSettings) {
-  const { file } = range;
-  if (settings.header)
-    return range.length === file.size ? scanHeader(scanner, settings) : readFileHeader(file, settings);
-  if (type?.kind !== "struct") return readFileHeader(file, settings);
-  return { names: type.fields.map(({ name }) => name).filter((name) => !isDirectoryColumn(file, name)), dataOffset: 0 };
-}
-
-function readFileHeader(file: InputFile, settings: CsvReadSettings): Header | undefined {
-  const window = new TextWindow(
-    { file, start: 0, length: file.size },
-    { expectedLength: 1 << 12, encoding: settings.encoding },
-  );
-  try {
-    return scanHeader(new CsvScanner(window, settings), settings);
-  } finally {
-    window.close();
-  }
-}
-
-function scanHeader(scanner: CsvScanner, { header: hasNames, sep }: CsvReadSettings): Header | undefined {
-  while (scanner.next()) {
-    if (scanner.isBlankLine) continue;
-    if (hasNames && scanner.damage !== undefined) throw invalidRecord(scanner.position, scanner.damage.reason);
-    if (hasNames && scanner.malformedField >= 0) {
-      const name = JSON.stringify(scanner.text(scanner.malformedField));
-      throw invalidRecord(
-        scanner.position,
-        `the header has the name ${name}: ${quoteProblem(scanner)}${separatorHint(scanner.recordText(), sep)}`,
-      );
-    }
-    const fields = Array.from({ length: scanner.fieldCount }, (_, at) => (hasNames ? scanner.text(at) : ""));
-    return { names: columnNames(fields), fields, dataOffset: hasNames ? scanner.position.offset + 1 : 0 };
-  }
-  return undefined;
 }

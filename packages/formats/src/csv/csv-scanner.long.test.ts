@@ -12,7 +12,13 @@ function scannerOf(bytes: Buffer, start: number, end: number, chunkBytes: number
     for (let at = from; at < bytes.length; at += chunkBytes) yield bytes.subarray(at, at + chunkBytes);
   }
   const range = { file: { path: "test.csv", size: bytes.length }, start, length: end - start };
-  return new CsvScanner(new TextWindow(range, { readFrom }), { sep: ",", quote: '"', nullValue: "", multiLine });
+  const firstRecord = bytes.toString().startsWith("\ufeff") ? 3 : 0;
+  return new CsvScanner(new TextWindow(range, { readFrom, firstRecord }), {
+    sep: ",",
+    quote: '"',
+    nullValue: "",
+    multiLine,
+  });
 }
 
 function recordsOf(scanner: CsvScanner): string[][] {

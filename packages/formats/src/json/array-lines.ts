@@ -1,4 +1,4 @@
-/** Turns JSON whose values span lines into JSON Lines, for the option `multiLine`. */
+/** Turns JSON whose values span lines into JSON Lines. */
 
 import { VolleyError } from "volley";
 
@@ -19,21 +19,31 @@ export const MULTI_LINE_ADVICE = "To read the elements of an array, or values th
  * Yields the text with one line for each element of an outermost array, and for each other outermost value. Bytes are
  * only replaced, so offsets stay the same. The parser of the lines checks the rest of the syntax.
  *
- * @param isWhole false for the start of a file, which may end anywhere
+ * `isWhole` is false for the start of a file, which may end anywhere. With `isOneArray`, nothing may follow the first array.
+ *
  * @throws INVALID_DATA if the brackets do not match
  * @internal
  */
-export function* arrayLines(chunks: Iterable<Uint8Array>, path: string, isWhole = true): Generator<Uint8Array> {
+export function* arrayLines(
+  chunks: Iterable<Uint8Array>,
+  path: string,
+  { isWhole = true, isOneArray = false } = {},
+): Generator<Uint8Array> {
   const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
   let depth = 0;
   let offset = 0;
   let isInArray = false;
+  let hasEnded = false;
   let isInString = false;
   let isEscaped = false;
   for (const chunk of chunks) {
     const bytes = new Uint8Array(chunk);
     for (let at = 0; at < bytes.length; at++) {
       const byte = bytes[at];
+      if (hasEnded && (byte as number) > SPACE)
+        throw invalid(
+          `continues after its array, at byte ${offset + at}. If each line is a row, pass multiLine: false. If each element is, pass multiLine: true`,
+        );
       if (isInString) {
         isInString = isEscaped || byte !== QUOTE;
         isEscaped = !isEscaped && byte === BACKSLASH;
@@ -44,6 +54,7 @@ export function* arrayLines(chunks: Iterable<Uint8Array>, path: string, isWhole 
       } else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) depth++;
       else if (byte === CLOSE_ARRAY && depth === 0 && isInArray) {
         isInArray = false;
+        hasEnded = isOneArray;
         bytes[at] = LF;
       } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) {
         if (depth === 0) throw invalid(`has a closing bracket without an opening one at byte ${offset + at}`);

@@ -1,43 +1,75 @@
-/** Reads JSON Lines: one value per line. Blank lines are skipped. */
+/** Reads JSON Lines, in which blank lines are skipped. Other JSON is first turned into lines. */
 
-import { type InputFile, readFile } from "volley/extend";
-import { describeValueAt, showValue, warnOnce } from "volley/internal";
+import type { FileRange, InputFile } from "volley/extend";
+import { describeValueAt, type OpenText, showValue } from "volley/internal";
 import { converterTo, fieldOf, isRecord, parseJson, simpleChecks, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { isChanged, isRounded, mayHaveLongNumber } from "../base/long-numbers.js";
-import { invalidRecord, Rejection } from "../read/bad-records.js";
+import { Rejection } from "../read/bad-records.js";
 import { checkReplacedValue, isDirectoryColumn } from "../read/directory-columns.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
+import { openRange, restOfFile } from "../read/open-range.js";
 import { parseRow, type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { arrayLines, MULTI_LINE_ADVICE } from "./array-lines.js";
+import { describeJson, type JsonShape } from "./describe-json.js";
 import { withExactNumbers } from "./exact-numbers.js";
 import { type DeclaredField, FieldSearch } from "./field-search.js";
 import { type FlatLineReader, flatLineReader } from "./flat-lines.js";
 import { LineScanner } from "./line-scanner.js";
 import { PrunedLineParser } from "./pruned-lines.js";
 
-const BOM_BYTES = 3;
-const INDENT_BYTES_MAX = 16;
-/** The first line of an array that spans several lines: `[` alone, or followed by the first object. */
-const ARRAY_START = /^\s*\[\s*(?:\{(?:.*\}\s*,)?\s*)?$/;
-const NOT_JSON_LINES = `the file is one JSON array or object, but each line must be a value. ${MULTI_LINE_ADVICE}`;
-
 interface JsonSettings {
   readonly encoding: string | undefined;
   readonly isMultiLineJson?: boolean;
+  /** Whether `multiLine: false` is stated. */
+  readonly isJsonLines?: boolean;
+}
+
+/** Describes a file by the settings of a reader. */
+export function shapeOfJson(
+  text: OpenText,
+  file: InputFile,
+  type: ValueType | undefined,
+  settings: JsonSettings,
+): JsonShape {
+  const multiLine = settings.isMultiLineJson || (settings.isJsonLines ? false : undefined);
+  if (type?.kind !== "struct" && type?.kind !== "list") return describeJson(text, file, multiLine, undefined);
+  return describeJson(text, file, multiLine, type.kind === "list" || type.isTuple ? "arrays" : "objects");
+}
+
+/** Returns undefined if an earlier range reads the whole file. */
+function openLines(given: FileRange, type: ValueType | undefined, settings: JsonSettings) {
+  const { file } = given;
+  const { encoding } = settings;
+  const opened = openRange(given, encoding);
+  try {
+    const { text } = opened;
+    const shape = shapeOfJson(text, file, type, settings);
+    const isSplittable = shape === "lines" && !text.isTranscoded;
+    if (!isSplittable && !opened.isFirst) return void opened.close();
+    const range = isSplittable ? given : restOfFile(file);
+    const readFrom = (start: number) => {
+      const chunks = opened.readFrom(start);
+      return shape === "lines" ? chunks : arrayLines(chunks, file.path, { isOneArray: shape === "array" });
+    };
+    const window = new TextWindow(range, { encoding, readFrom, firstRecord: text.start });
+    window.showProgress(range);
+    return { window, shape, close: opened.close };
+  } catch (error) {
+    opened.close();
+    throw error;
+  }
 }
 
 export const jsonReader: FormatReader<JsonSettings> = {
-  *read(range, context, { encoding, isMultiLineJson }) {
+  *read(range, context, settings) {
+    const { encoding } = settings;
     const build = valueBuilder(range.file, context);
     const parse = lineParser(context);
     const scan = encoding === undefined ? scanningReader(range.file, context) : undefined;
-    const readFrom = (start: number) => {
-      const chunks = readFile(range.file, { start, expectedLength: range.length + 1, reusesBuffer: true });
-      return isMultiLineJson ? arrayLines(chunks, range.file.path) : chunks;
-    };
-    const window = new TextWindow(range, { encoding, readFrom });
-    window.showProgress(range);
+    const lines = openLines(range, context.type, settings);
+    if (lines === undefined) return;
+    const { window, shape } = lines;
     const needsExactNumbers = longNumberFinder(window, context);
     let mayBeFlat = encoding === undefined && context.isInlined === true && context.type === undefined;
     mayBeFlat &&= context.schema === undefined && (range.file.partitionValues ?? []).length === 0;
@@ -73,28 +105,12 @@ export const jsonReader: FormatReader<JsonSettings> = {
           readFlat = flatLineReader(line, context.usedFields);
           mayBeFlat = false;
         }
-        const isFirst = !isMultiLineJson && start <= BOM_BYTES && window.positionOf(start).offset <= BOM_BYTES;
-        if (isFirst && Array.isArray(row) && isRecord(row[0]) && context.type === undefined)
-          warnOnce(
-            "FORMAT_MISMATCH",
-            `A JSON file begins with an array of objects, which is read as one row. ${MULTI_LINE_ADVICE}.`,
-          );
-        // Skipping the bad lines of a file that is one JSON value would silently lose most or all of its rows.
-        if (row instanceof Rejection && isFirst) {
-          const position = window.positionOf(start);
-          const isArrayOfRows = Array.isArray(value) && isRecord(value[0]) && !window.hasRecord();
-          const isIndentedObject = line.trim() === "{" && /^\s+"/.test(window.excerpt(next, next + INDENT_BYTES_MAX));
-          if (isArrayOfRows || isIndentedObject || (value instanceof Rejection && ARRAY_START.test(line)))
-            throw invalidRecord(position, NOT_JSON_LINES);
-          context.badRecords.report(position, row, () => line);
-          continue;
-        }
         if (row instanceof Rejection)
           context.badRecords.report(
             window.positionOf(start),
             row,
             () => line,
-            () => (isMultiLineJson ? "" : fragmentHint(line)),
+            () => (shape === "lines" ? fragmentHint(line) : ""),
           );
         else yield row;
       }
@@ -102,6 +118,7 @@ export const jsonReader: FormatReader<JsonSettings> = {
     } finally {
       if (search.isDone) search.report();
       window.close();
+      lines.close();
     }
   },
 };
@@ -183,7 +200,7 @@ function lineParser({ usedFields, type, schema }: ReadContext): (line: string) =
   return (line) => parser.parse(line);
 }
 
-/** The task of a later part of a file may fail first, and it has not seen that the file begins with an array. */
+/** The start of a file does not show every way in which values span lines. */
 function fragmentHint(line: string): string {
   return /^[\s\]}]|[,[{]$/.test(line) ? `. ${MULTI_LINE_ADVICE}.` : "";
 }

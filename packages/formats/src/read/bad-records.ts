@@ -47,6 +47,10 @@ export class BadRecords {
     this.#option = option;
   }
 
+  get areSkipped(): boolean {
+    return this.#option !== "fail";
+  }
+
   get areCollected(): boolean {
     return typeof this.#option !== "string";
   }

@@ -2,6 +2,7 @@
 
 import type { FileRange, InputFile, UsedParts } from "volley/extend";
 import type { ValueType, ZodSchema } from "volley/schema";
+import type { CsvFindings } from "../base/csv-findings.js";
 import type { BadRecords } from "./bad-records.js";
 
 export interface ColumnInfo {
@@ -61,6 +62,8 @@ export interface RowOptions {
 export interface ReadContext extends RowOptions {
   readonly reference: ReferenceColumns | undefined;
   readonly badRecords: BadRecords;
+  /** What the first CSV files of the read show. */
+  readonly findings?: CsvFindings | undefined;
   /** If set, the job reads no other fields of the rows. */
   readonly usedFields?: readonly string[] | undefined;
   /** If set, the job reads no other parts of the rows. */

@@ -34,20 +34,24 @@ export function selectColumns<R>(
     return directory === undefined ? column : replacing(file, column, directory);
   });
   let available = [...inFile, ...directories.filter(({ name }) => !stored.some((column) => column.name === name))];
-  if (columns !== undefined) available = columns.map((name) => findColumn(path, available, name));
+  if (columns !== undefined) available = columns.map(columnFinder(path, available));
   const fields = type?.kind === "struct" ? type.fields : [];
   warnOfOtherCase(fields, available);
   const keepsOthers = type?.kind !== "struct" || type.otherFields !== undefined;
-  const others = keepsOthers ? available.filter(({ name }) => !fields.some((field) => field.name === name)) : [];
+  const declaredNames = new Set(fields.map(({ name }) => name));
+  const availableNames = new Set(available.map(({ name }) => name));
+  const others = keepsOthers ? available.filter(({ name }) => !declaredNames.has(name)) : [];
+  const findColumn = columnFinder(path, available);
   return [...fields, ...others.map(({ name }) => ({ name, type: UNKNOWN_TYPE }))]
-    .filter((field) => field.type.isOptional !== true || available.some(({ name }) => name === field.name))
-    .map((field) => ({ column: findColumn(path, available, field.name), type: field.type }));
+    .filter((field) => field.type.isOptional !== true || availableNames.has(field.name))
+    .map((field) => ({ column: findColumn(field.name), type: field.type }));
 }
 
 /** A missing field that is not optional is an error. An optional one would just lose the values of its column. */
 function warnOfOtherCase(fields: StructType["fields"], columns: readonly ColumnInfo[]): void {
+  const names = new Set(columns.map(({ name }) => name));
   for (const { name, type } of fields) {
-    if (type.isOptional !== true || columns.some((column) => column.name === name)) continue;
+    if (type.isOptional !== true || names.has(name)) continue;
     const other = columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
     if (other === undefined || fields.some((field) => field.name === other.name)) continue;
     warnOnce(
@@ -92,8 +96,18 @@ function inOrderOf<C extends ColumnInfo>(reference: ReferenceColumns | undefined
   return columns.toSorted((a, b) => (positions.get(a.name) ?? 0) - (positions.get(b.name) ?? 0));
 }
 
-function findColumn<C extends ColumnInfo>(path: string, columns: readonly C[], name: string): C {
-  const [found, duplicate] = columns.filter((column) => column.name === name);
+function columnFinder<C extends ColumnInfo>(path: string, columns: readonly C[]): (name: string) => C {
+  const nameToColumns = new Map<string, C[]>();
+  for (const column of columns) nameToColumns.set(column.name, [...(nameToColumns.get(column.name) ?? []), column]);
+  return (name) => onlyColumn(path, columns, name, nameToColumns.get(name));
+}
+
+function onlyColumn<C extends ColumnInfo>(
+  path: string,
+  columns: readonly C[],
+  name: string,
+  [found, duplicate]: C[] = [],
+): C {
   if (found === undefined) {
     const nearest = nearestName(
       name,

@@ -4,26 +4,26 @@
  */
 
 import { isAscii, isUtf8 } from "node:buffer";
-import { type FileRange, readFile } from "volley/extend";
-import { currentScan, requireText, showValue, singleByteDecoder } from "volley/internal";
+import type { FileRange } from "volley/extend";
+import { currentScan, ENCODING_ADVICE, showValue, singleByteDecoder } from "volley/internal";
 import { invalidRecord, type RecordPosition, Rejection } from "./bad-records.js";
 
 export const LF = 10;
 export const CR = 13;
 
 /** Without a limit, an unclosed quote would load the rest of the file into memory. */
-const RECORD_BYTES_MAX = 64 << 20;
+export const RECORD_BYTES_MAX = 64 << 20;
+export const RECORD_TOO_LONG = `the record is longer than ${RECORD_BYTES_MAX >> 20} MiB. Look for a quote that is never closed`;
 /** V8 allocates the string of a window this small in its young generation, and the window stays in the CPU's cache. */
 const WINDOW_BYTES = 64 << 10;
-const BYTE_ORDER_MARK = Buffer.from("\ufeff");
 
 interface WindowOptions {
   /** A single-byte encoding. The default is UTF-8. */
   readonly encoding?: string | undefined;
-  /** How many bytes to fetch ahead from a remote file. The default is the whole range. */
-  readonly expectedLength?: number;
-  /** Replaces the bytes of the file with as many others. */
-  readonly readFrom?: (start: number) => Iterable<Uint8Array>;
+  /** The offset of the file's first record. The default is 0. */
+  readonly firstRecord?: number;
+  /** Yields the text from an offset to the end of the file. It is called once. */
+  readonly readFrom: (start: number) => Iterable<Uint8Array>;
 }
 
 export class TextWindow {
@@ -47,21 +47,15 @@ export class TextWindow {
   #storage = Buffer.alloc(0);
   #unread: Uint8Array = new Uint8Array(0);
 
-  constructor(
-    { file, start, length }: FileRange,
-    { expectedLength = length + 1, readFrom, encoding }: WindowOptions = {},
-  ) {
+  constructor({ file, start, length }: FileRange, { firstRecord = 0, readFrom, encoding }: WindowOptions) {
     this.#path = file.path;
     this.#decodeSingleBytes = encoding === undefined ? undefined : singleByteDecoder(encoding);
     // Whether a line begins at `start` depends on the byte before it.
-    this.#offset = Math.max(0, start - 1);
+    this.#offset = start > firstRecord ? start - 1 : firstRecord;
     this.#end = length === file.size ? Number.POSITIVE_INFINITY : start + length;
-    const chunks =
-      readFrom?.(this.#offset) ?? readFile(file, { start: this.#offset, expectedLength, reusesBuffer: true });
-    this.#chunks = chunks[Symbol.iterator]();
+    this.#chunks = readFrom(this.#offset)[Symbol.iterator]();
     try {
-      if (start === 0) this.#skipByteOrderMark();
-      else this.#skipPartialLine();
+      if (start > firstRecord) this.#skipPartialLine();
     } catch (error) {
       this.close();
       throw error;
@@ -78,10 +72,7 @@ export class TextWindow {
   /** Drops the bytes before `at` and reads more. The rest at least doubles, so long records take linear time. */
   extend(): void {
     const rest = this.bytes.subarray(this.at);
-    if (rest.length > RECORD_BYTES_MAX) {
-      const reason = `the record is longer than ${RECORD_BYTES_MAX >> 20} MiB. Look for a quote that is never closed`;
-      throw invalidRecord(this.positionOf(this.at), reason);
-    }
+    if (rest.length > RECORD_BYTES_MAX) throw invalidRecord(this.positionOf(this.at), RECORD_TOO_LONG);
     const needed = Math.max(1, Math.min(rest.length, RECORD_BYTES_MAX - rest.length));
     const room = Math.max(needed, WINDOW_BYTES);
     if (this.#storage.length < rest.length + room)
@@ -137,7 +128,7 @@ export class TextWindow {
     if (this.#isAscii || this.#decodeSingleBytes !== undefined || isUtf8(this.bytes.subarray(from, until)))
       return undefined;
     const text = showValue(this.excerpt(from, until));
-    return new Rejection(`${text} is not valid UTF-8. Set the option encoding, for example to "windows-1252"`);
+    return new Rejection(`${text} is not valid UTF-8. ${ENCODING_ADVICE}`);
   }
 
   /** Decodes text for a message. It may end inside a character, so invalid bytes become U+FFFD. */
@@ -175,15 +166,6 @@ export class TextWindow {
       else this.#unread = chunk.value;
     }
     return this.#unread.length > 0;
-  }
-
-  #skipByteOrderMark(): void {
-    while (this.bytes.length < BYTE_ORDER_MARK.length && !this.isAtEndOfFile) this.extend();
-    requireText(this.bytes, this.#path);
-    if (!BYTE_ORDER_MARK.equals(this.bytes.subarray(0, BYTE_ORDER_MARK.length))) return;
-    this.at = BYTE_ORDER_MARK.length;
-    // The first line belongs to the first range, however short that is.
-    this.#end = Math.max(this.#end, this.at + 1);
   }
 
   #skipPartialLine(): void {

@@ -93,7 +93,16 @@ export function saveSettings(format: FileFormat, method: string, options: SaveFi
   const { sep, nullValue } = csvCharacters({ ...options, sep: options.sep ?? defaultSep }, method);
   const { compression, header = true, partitionBy = [] } = options;
   const schema = options.schema as ZodSchema | undefined;
-  const settings = { format, schema, partitionBy: [partitionBy].flat(), compression, header, sep, nullValue };
+  const settings = {
+    format,
+    schema,
+    partitionBy: [partitionBy].flat(),
+    compression,
+    header,
+    sep,
+    nullValue,
+    ...(options.forSpreadsheet && { forSpreadsheet: true }),
+  };
   if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, method);
   warnOfRepeatedTransforms(settings.schema, "writer", method);
   return options.singleFile === true ? singleFileSettings(settings, path, method) : settings;

@@ -16,7 +16,7 @@ export async function findTableColumns(
   { format, header, sep, nullValue }: SaveSettings,
 ): Promise<ReferenceColumns | undefined> {
   if (files.length === 0 || format === "json") return undefined;
-  const syntax = { sep, quote: '"', nullValue, multiLine: true, hasDefaultSep: false };
+  const syntax = { sep, quote: '"', escape: '"', nullValue, multiLine: true, hasDefaultSep: false, skip: 0 };
   const csv = format === "csv" ? { ...syntax, header, encoding: undefined } : undefined;
   const find = findReference.bind(undefined, { format, csv });
   const [reference] = await planner.collect(createSource(context, [files], find, { name: "readColumns" }));

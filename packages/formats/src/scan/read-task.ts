@@ -5,6 +5,7 @@ import type { FileRange, InputFile, UsedParts } from "volley/extend";
 import { compiledSchema, currentScan } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
+import type { CsvFindings } from "../base/csv-findings.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
 import { jsonReader } from "../json/json-reader.js";
 import { parquetReader } from "../parquet/parquet-reader.js";
@@ -25,6 +26,8 @@ export interface ReadSettings extends FormatSettings, RowOptions {
   readonly encoding: string | undefined;
   /** The option of JSON. That of CSV is in `csv`. */
   readonly isMultiLineJson: boolean;
+  /** Set if `multiLine: false` is stated for JSON. */
+  readonly isJsonLines?: boolean;
   /** Any other encoding but UTF-8. The files are converted as they are read. */
   readonly transcodedFrom: string | undefined;
   /** Set by a caller whose use of the rows the stage compiler cannot see. */
@@ -34,6 +37,7 @@ export interface ReadSettings extends FormatSettings, RowOptions {
 export interface InputPartition {
   readonly ranges: readonly FileRange[];
   readonly reference: ReferenceColumns | undefined;
+  readonly findings?: CsvFindings;
   /** For `pathColumn`, the paths of the files without the secrets that a URL may have. */
   readonly shownPaths?: ReadonlyMap<string, string> | undefined;
 }
@@ -71,12 +75,12 @@ export function* readRowsOrBad<Input>(read: (input: Input, badRecords: BadRecord
 
 export function readRanges(
   settings: ReadSettings,
-  { ranges, reference, shownPaths }: InputPartition,
+  { ranges, reference, findings, shownPaths }: InputPartition,
   badRecords: BadRecords,
   usedFields?: readonly string[],
   usedParts?: UsedParts,
 ): Iterable<unknown> {
-  const context = { ...readContext(settings, usedFields, usedParts), reference, badRecords };
+  const context = { ...readContext(settings, usedFields, usedParts), reference, findings, badRecords };
   const readPlain = (range: FileRange) =>
     badRecords.watch(range, readerOf(settings).read(range, context, settings.csv ?? settings));
   const { pathColumn } = settings;

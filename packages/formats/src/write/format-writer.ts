@@ -45,6 +45,7 @@ export interface WriteSettings {
   readonly header: boolean;
   readonly sep: string;
   readonly nullValue: string;
+  readonly forSpreadsheet?: boolean;
 }
 
 /** The size of the Arrow buffers of a row group. */

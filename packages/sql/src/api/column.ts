@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import { copyOfData, type ValueType } from "volley/schema";
+import { LIST_VALUES_MAX } from "../base/limits.js";
 import { call, type Expression, type Interpolated, interpolate, stringLiteral, template } from "../expression/node.js";
 import { matchingColumns } from "../frame/columns.js";
 import type { Frame } from "../frame/node.js";
@@ -330,7 +331,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return compose([this, other], (left, right) => connect("AND", left, right), CONDITION);
+    return connective("AND", this, other);
   }
 
   /** `OR` */
@@ -338,7 +339,7 @@ export class Column<out T = unknown> {
     this: Column<A>,
     other: O,
   ): Result<boolean, A, O> {
-    return compose([this, other], (left, right) => connect("OR", left, right), CONDITION);
+    return connective("OR", this, other);
   }
 
   /** `NOT` */
@@ -415,6 +416,11 @@ export class Column<out T = unknown> {
   isin(...given: unknown[]): Column {
     const values: unknown[] = given.length === 1 && Array.isArray(given[0]) ? given[0] : given;
     if (values.length === 0) return compose([this], () => "FALSE", CONDITION);
+    if (values.length > LIST_VALUES_MAX)
+      throw new VolleyError(
+        "INVALID_ARGUMENT",
+        `isin takes at most ${LIST_VALUES_MAX} values, but got ${values.length}. Make them a DataFrame, and use a semi join`,
+      );
     return operate("IN", [this, ...values], CONDITION);
   }
 
@@ -621,6 +627,11 @@ export function compose<T>(
   parts?: ColumnParts,
 ): Column<T> {
   return new Column(template(operands.map(expressionOf), write), parts);
+}
+
+function connective<T>(operator: "AND" | "OR", left: unknown, right: unknown): Column<T> {
+  const node = template([left, right].map(expressionOf), (first, second) => connect(operator, first, second));
+  return new Column({ ...node, associative: operator }, CONDITION);
 }
 
 /** Returns a call of any entry of the table of functions. */

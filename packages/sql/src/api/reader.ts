@@ -1,6 +1,8 @@
 import {
   type BadRecordsOption,
+  type CsvLayoutOptions,
   type DeltaLogOptions,
+  type EncodingOptions,
   type IcebergOptions,
   type RDD,
   type ReadCsvOptions,
@@ -24,7 +26,7 @@ import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
-import { csvFormat, csvOrTsvFormat, jsonFormat } from "../sources/text-formats.js";
+import { csvFormat, jsonFormat } from "../sources/text-formats.js";
 import { parseSchema } from "../spark/text/parse-columns.js";
 import { lineToRow } from "../task/text-file.js";
 import { tableSqlType } from "../types/delta-types.js";
@@ -45,10 +47,6 @@ const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
 
 const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
 const EMPTY_VALUE: OptionRule = [(value) => value === "" || value === null, '"" or null'];
-const STRPTIME: OptionRule = [
-  (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
-  'a strptime format such as "%m/%d/%Y"',
-];
 const DUCKDB_SEP: OptionRule = [
   (value) => typeof value === "string" && !/[\r\n]/.test(value) && Buffer.byteLength(value) <= MAX_DUCKDB_SEP_BYTES,
   `1 to ${MAX_DUCKDB_SEP_BYTES} bytes other than the quote or a line break`,
@@ -67,7 +65,7 @@ export interface PathOptions {
 
 /** The options of CSV and JSON files. */
 export interface TextOptions extends PathOptions {
-  /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8; in others, files are not split. */
+  /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8, or what a byte order mark says. Only UTF-8 is split. */
   readonly encoding?: string | undefined;
   /**
    * What to do with a record that is malformed, or has a value that the schema rejects. The default is "fail". A value that
@@ -78,12 +76,12 @@ export interface TextOptions extends PathOptions {
 
 /** The options of JSON files. */
 export interface JsonOptions extends TextOptions {
-  /** Whether a value may span lines. The elements of a file's array are then its rows, and files are not split. */
+  /** Whether a value may span lines, and the elements of an array are rows. By default, the start of each file decides. */
   readonly multiLine?: boolean | undefined;
 }
 
 /** The dialect of CSV files. */
-export interface CsvOptions extends TextOptions {
+export interface CsvOptions extends TextOptions, CsvLayoutOptions {
   /**
    * Whether each file starts with the names of the columns. The default is true. Without a header, a schema goes by position,
    * and inferred columns are named `_c0`, `_c1` and so on.
@@ -93,7 +91,7 @@ export interface CsvOptions extends TextOptions {
   readonly inferSchema?: boolean | undefined;
   /** With true, a schema of type names goes by position and not by the header, as in Spark. The default is false. */
   readonly enforceSchema?: boolean | undefined;
-  /** The field separator. The default is a comma, or a tab if the files end in `.tsv`. */
+  /** The field separator. By default, each file's header shows a comma, a semicolon, a tab or a bar. */
   readonly sep?: string | undefined;
   /** The quote character, or "" for none. The default is `"`. */
   readonly quote?: string | undefined;
@@ -108,10 +106,6 @@ export interface CsvOptions extends TextOptions {
   readonly emptyValue?: "" | null | undefined;
   /** False promises that no quoted field has a line break. With a zod schema, that saves one pass over files that are split. */
   readonly multiLine?: boolean | undefined;
-  /** The `strptime` format of dates, such as "%m/%d/%Y". The default is ISO 8601. Not for a zod schema. */
-  readonly dateFormat?: string | undefined;
-  /** The `strptime` format of timestamps, such as "%m/%d/%Y %H:%M". The default is ISO 8601. Not for a zod schema. */
-  readonly timestampFormat?: string | undefined;
 }
 
 /** The options that go with a zod schema. They mean the same as in `csvFile`, `jsonFile` and `parquetFile`. */
@@ -208,7 +202,7 @@ export class DataFrameReader {
   json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: string | undefined }): DataFrame<T>;
   json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
-    return this.#read(jsonFormat(options?.multiLine === true, skipOption(options)), paths, options ?? {});
+    return this.#read(jsonFormat(options?.multiLine, skipOption(options)), paths, options ?? {});
   }
 
   /**
@@ -225,7 +219,7 @@ export class DataFrameReader {
    */
   csv<const S extends Schema>(paths: Paths, options: CsvOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /**
-   * Reads CSV files, and infers numbers, booleans, and ISO dates and timestamps. A schema in Spark's DDL works like one of type
+   * Reads CSV files, and infers numbers, booleans, dates and timestamps. A schema in Spark's DDL works like one of type
    * names. The type argument is not checked.
    */
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: string | undefined }): DataFrame<T>;
@@ -235,8 +229,6 @@ export class DataFrameReader {
     const own = {
       ...TEXT_ROUTE.own,
       emptyValue: EMPTY_VALUE,
-      dateFormat: STRPTIME,
-      timestampFormat: STRPTIME,
       ...(!isZod && { sep: DUCKDB_SEP, inferSchema: BOOLEAN, enforceSchema: BOOLEAN }),
     };
     checkFormatOptions("read", "csv", options, method, { without: WITHOUT, own });
@@ -247,14 +239,7 @@ export class DataFrameReader {
     // The characters become part of SQL text.
     if (Object.values(characters).some((text) => text.includes("\0")))
       throw invalidArgument(method, "options without the character NUL", characters);
-    const { dateFormat, timestampFormat } = options;
-    for (const [name, format] of Object.entries({ dateFormat, timestampFormat })) {
-      if (format !== undefined && isZod)
-        throw new VolleyError(
-          "INVALID_ARGUMENT",
-          `${method}: ${name} cannot be combined with a zod schema. Parse the text with a transform`,
-        );
-    }
+    const { skip, footer, decimal, dateFormat, timestampFormat } = options;
     const { emptyValue, ...others } = options;
     const dialect = {
       ...characters,
@@ -263,10 +248,14 @@ export class DataFrameReader {
       isEmptyAssumed: emptyValue === undefined,
       enforceSchema,
       inferSchema: options.inferSchema,
+      hasDefaultSep: options.sep === undefined,
+      skip,
+      footer,
+      decimal,
       dateFormat,
       timestampFormat,
     };
-    const format = (options.sep === undefined ? csvOrTsvFormat : csvFormat)(dialect, skipOption(options));
+    const format = csvFormat(dialect, skipOption(options));
     return this.#read(format, paths, others, emptyValue === null ? withoutEmptyStrings : undefined);
   }
 
@@ -275,14 +264,14 @@ export class DataFrameReader {
    *
    * @example session.read.text("logs/").where((c) => c.value.contains("ERROR"))
    */
-  text(paths: Paths, options: Pick<PathOptions, "includeHidden"> = {}): DataFrame<{ value: string }> {
+  text(paths: Paths, options: Pick<PathOptions, "includeHidden"> & EncodingOptions = {}): DataFrame<{ value: string }> {
     const method = "read.text";
-    checkOptions(options, method, { includeHidden: BOOLEAN });
-    const { includeHidden } = options;
+    checkOptions(options, method, { includeHidden: BOOLEAN, encoding: undefined, invalidBytes: undefined });
+    const { includeHidden, encoding, invalidBytes } = options;
     const list = pathList(paths, method);
     const schema = givenSchema({ value: "varchar not null" }, method);
     return this.#fromRdd(method, list, schema, () =>
-      this.#session.context.textFile(list, { includeHidden }).map(lineToRow),
+      this.#session.context.textFile(list, { includeHidden, encoding, invalidBytes }).map(lineToRow),
     );
   }
 

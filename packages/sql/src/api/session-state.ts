@@ -77,7 +77,18 @@ export class SessionState {
       throwIfCancelled(call);
       const body = () =>
         Analyzer.using(settings.timeZone, (analyzer) =>
-          use({ context, settings, functions, analyzer, site, signal, isDryRun, onEnd, scannedFiles: new Map() }),
+          use({
+            context,
+            settings,
+            functions,
+            analyzer,
+            site,
+            signal,
+            isDryRun,
+            onEnd,
+            scannedFiles: new Map(),
+            textColumns: new Set(),
+          }),
         );
       const computation = { library: "sql", name: site.operator, site, text };
       return await (isDryRun ? body() : runComputation(context, computation, body));

@@ -31,6 +31,7 @@ import { QueryBuilder, type QueryNode } from "./query-builder.js";
 import { describeStored, exactCast, isSameName, savedColumns, savedKeys } from "./saved-columns.js";
 import { StageRunner } from "./stage-runner.js";
 import { LARGE_TASKS, MEDIUM_TASKS, SMALL_TASKS, type TaskSize } from "./task-size.js";
+import { bindWrittenColumns } from "./written-columns.js";
 
 const NEEDS_PARTITIONS = "its result is read partition by partition";
 const OUT_OF_MEMORY = "one DuckDB query ran out of memory";
@@ -58,7 +59,12 @@ export class BoundQuery {
 
   /** Binds the result of a DataFrame. Its columns must have different names, unless the action only describes it. */
   static async of(node: QueryNode, action: Action): Promise<BoundQuery> {
-    const builder = BoundQuery.builderFor(action);
+    const bind = (builder: QueryBuilder) => BoundQuery.#ofNode(node, builder);
+    return (await bindWrittenColumns(node, () => BoundQuery.builderFor(action), bind)).value;
+  }
+
+  static async #ofNode(node: QueryNode, builder: QueryBuilder): Promise<BoundQuery> {
+    const { action } = builder;
     const frame = visible(await builder.resolve(node));
     const fields = await builder.columnsOf(frame);
     if (!action.isDryRun) requireDistinctNames(frame.columns);

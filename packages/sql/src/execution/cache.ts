@@ -6,6 +6,7 @@ import type { Action } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
 import { BoundQuery } from "./bound-query.js";
 import type { QueryNode, StoredFrame } from "./query-builder.js";
+import { bindWrittenColumns } from "./written-columns.js";
 
 export class Cache {
   readonly level: StorageLevel;
@@ -48,9 +49,15 @@ export class Cache {
   }
 
   async #fill(action: Action): Promise<StoredFrame> {
-    const builder = BoundQuery.builderFor(action);
-    const query = await BoundQuery.ofFrame(builder, await builder.resolve(this.#node, false));
-    const columns = await query.tableColumns();
+    const { value: query, marks } = await bindWrittenColumns(
+      this.#node,
+      () => BoundQuery.builderFor(action),
+      async (builder) => BoundQuery.ofFrame(builder, await builder.resolve(this.#node, false)),
+    );
+    const columns = (await query.tableColumns()).map((column, index) => {
+      const written = marks[index]?.written;
+      return written === undefined ? column : { ...column, written };
+    });
     const { rdd, partitions } = await query.pieces();
     rdd.persist(this.level);
     try {

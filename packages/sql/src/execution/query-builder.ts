@@ -17,7 +17,7 @@ import { bind } from "../expression/bind.js";
 import { type Facts, factsOf, factsOfText, hasTrait } from "../expression/facts.js";
 import type { Bound, Expression, ParameterNode } from "../expression/node.js";
 import { keyOf, memoryOf } from "../expression/session-memory.js";
-import { type Scope, visibleColumns, withIds, wrongSeparatorHint } from "../frame/columns.js";
+import { type Scope, visibleColumns, withIds } from "../frame/columns.js";
 import { allFacts, type Frame, type FrameColumn, framesIn, type NamedFrame, type ScanFrame } from "../frame/node.js";
 import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
 import { namedScan, nullScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
@@ -556,9 +556,7 @@ export class QueryBuilder {
       if (!VolleyError.is(error)) throw error;
       // The text of a DataFrame's query is generated, so a position in it would not help.
       const message = this.restoreNames(error.message).replace(/ in line \d+ of the query: .*$/, "");
-      const hints = [...this.#tables.values()].map(({ columns }) => wrongSeparatorHint(namesOf(columns)));
-      if (MAP_AS_LIST.test(message)) hints.push(EXPLODE_HINT);
-      throw new VolleyError(error.code, message + (hints.find((hint) => hint !== "") ?? ""));
+      throw new VolleyError(error.code, message + (MAP_AS_LIST.test(message) ? EXPLODE_HINT : ""));
     }
   }
 

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import type { ExistingTable } from "volley/formats";
+import { type ExistingTable, FORMULA_START } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { PARQUET } from "../sources/parquet-format.js";
 import type { Action } from "../sources/table.js";
@@ -25,7 +25,10 @@ export async function describeStored([file]: readonly InputFile[], settings: Fil
   if (file === undefined || format === "json") return undefined;
   return (
     await (format === "csv"
-      ? csvFormat({ header, sep, nullValue, quote: '"', escape: '"', inferSchema: false }, "skip")
+      ? csvFormat(
+          { header, sep, nullValue, quote: '"', escape: '"', hasDefaultSep: false, skip: 0, inferSchema: false },
+          "skip",
+        )
       : PARQUET
     ).describe([file], undefined, action)
   ).columns;
@@ -42,7 +45,7 @@ export function savedKeys(columns: readonly Field[], { keys }: ExistingTable<unk
 /** Returns the select list of the files, in which `fragment.c0` and so on are the query's `columns`. */
 export function savedColumns(
   columns: readonly Field[],
-  { format, header }: FileSettings,
+  { format, header, forSpreadsheet }: FileSettings,
   { files: [file], keys, columns: described }: ExistingTable<readonly Field[] | undefined>,
   action: Action,
 ): string[] {
@@ -53,12 +56,13 @@ export function savedColumns(
   const keyCount = new Set(partitionBy.map(indexOf)).size;
   if (keyCount < partitionBy.length || keyCount === columns.length)
     throw new VolleyError("SQL_ANALYSIS", "partitionBy must name each column once, and leave a column for the files");
-  const asText = (index: number) =>
-    declaredText(
-      `fragment.c${index}`,
-      columns[index]!,
-      format === "json" && !partitionBy.some((key) => indexOf(key) === index),
-    );
+  const asText = (index: number) => {
+    const column = columns[index] as Field;
+    const isStored = !partitionBy.some((key) => indexOf(key) === index);
+    const text = declaredText(`fragment.c${index}`, column, format === "json" && isStored);
+    if (!forSpreadsheet || !isStored || familyOf(column.type) !== "text") return text;
+    return `regexp_replace(CAST(${text} AS VARCHAR), ${quoteString(FORMULA_START.source)}, '''\\0')`;
+  };
   const problem = `${action.site.operator}: the rows do not fit the table that has the file ${file?.path}`;
   const unchanged = (index: number) => {
     const { name, type } = columns[index]!;

@@ -1,17 +1,28 @@
 /** Looks up the leaves of an expression: names become columns, values parameters, and the user's SQL is parsed. */
 
+import { NESTING_MAX, nestedTooDeeply } from "../base/limits.js";
 import type { Binder, Names } from "./binder.js";
 import { factsOf } from "./facts.js";
 import { bindText } from "./fragment.js";
-import { type Bound, call, type Expression, stringLiteral, template, type ValueNode } from "./node.js";
+import {
+  type Bound,
+  call,
+  type Expression,
+  stringLiteral,
+  type TemplateNode,
+  template,
+  type ValueNode,
+} from "./node.js";
 import { checkRepeatedList } from "./repeated-lists.js";
 import { argumentTypes } from "./user-calls.js";
 
 /** Binds one node after the other, so that the parameters have the same numbers in every action. */
-export async function bind(node: Expression, scope: Names, builder: Binder): Promise<Bound> {
+export async function bind(node: Expression, scope: Names, builder: Binder, depth = 0): Promise<Bound> {
+  if (depth > NESTING_MAX)
+    throw nestedTooDeeply("a column", "Compute a part of it in a step of its own, and cache that");
   const bindAll = async (nodes: readonly Expression[]) => {
     const bound: Bound[] = [];
-    for (const each of nodes) bound.push(await bind(each, scope, builder));
+    for (const each of nodes) bound.push(await bind(each, scope, builder, depth + 1));
     return bound;
   };
   switch (node.kind) {
@@ -29,9 +40,14 @@ export async function bind(node: Expression, scope: Names, builder: Binder): Pro
       return bound;
     }
     case "template":
+      if (node.associative !== undefined) return grouped(node, await bindAll(chainOf(node)));
       return { ...node, operands: await bindAll(node.operands) };
     case "lambda":
-      return { ...node, operands: await bindAll(node.operands), body: await bind(node.body, scope, builder) };
+      return {
+        ...node,
+        operands: await bindAll(node.operands),
+        body: await bind(node.body, scope, builder, depth + 1),
+      };
     case "udf": {
       const { macro } = node.definition;
       const types = argumentTypes(await builder.function(node.definition));
@@ -44,6 +60,24 @@ export async function bind(node: Expression, scope: Names, builder: Binder): Pro
     case "text":
       return bindText(node, scope, builder, bindAll);
   }
+}
+
+/** Returns the operands of a chain such as `a.or(b).or(c)`, in order. */
+function chainOf(root: TemplateNode<Expression>): Expression[] {
+  const operands: Expression[] = [];
+  const pending: Expression[] = [root];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    if (node.kind === "template" && node.associative === root.associative) pending.push(...node.operands.toReversed());
+    else operands.push(node);
+  }
+  return operands;
+}
+
+/** Groups the operands of a chain in halves, so that its depth is the logarithm of its length. */
+function grouped(node: TemplateNode<Expression>, operands: readonly Bound[]): Bound {
+  if (operands.length === 1) return operands[0] as Bound;
+  const half = Math.ceil(operands.length / 2);
+  return { ...node, operands: [grouped(node, operands.slice(0, half)), grouped(node, operands.slice(half))] };
 }
 
 function bindValue({ value, source }: ValueNode, builder: Binder): Bound {

@@ -89,6 +89,8 @@ export interface TemplateNode<Child> {
   readonly operands: readonly Child[];
   readonly write: (...operands: string[]) => string;
   readonly traits: readonly Trait[];
+  /** Names an operator of two operands whose chains may be grouped in any way. */
+  readonly associative?: string;
 }
 
 /** Like a template, but `body` may also read variables. `write` receives its SQL after that of the operands. */

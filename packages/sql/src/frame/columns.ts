@@ -1,7 +1,6 @@
 /** Finds the columns of a frame by their names and qualifiers, as Spark does. Names are not case-sensitive. */
 
 import { VolleyError } from "volley";
-import { separatorHint } from "volley/internal";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import type { Names } from "../expression/binder.js";
 import type { ColumnNode } from "../expression/node.js";
@@ -41,18 +40,11 @@ export function findColumn<Column extends FrameColumn>(columns: readonly Column[
 export function missingColumn(columns: Columns, name: string): VolleyError {
   const names = columns.map(qualifiedName);
   const struct = columns.find((column) => name.toLowerCase().startsWith(`${column.name.toLowerCase()}.`));
-  const hint = struct
-    ? `. For the fields of a struct, use unnest("${struct.name}") or getField`
-    : wrongSeparatorHint(names);
+  const hint = struct ? `. For the fields of a struct, use unnest("${struct.name}") or getField` : "";
   return new VolleyError(
     "SQL_ANALYSIS",
     `there is no column "${name}"; the columns are ${names.map(quoteName).join(", ")}${hint}`,
   );
-}
-
-/** With the wrong separator, a CSV file has one column that is named like its whole header. */
-export function wrongSeparatorHint([name, another]: readonly string[]): string {
-  return name !== undefined && another === undefined ? separatorHint(name, "\0") : "";
 }
 
 /** Says how to tell columns of one name apart. */

@@ -159,8 +159,12 @@ export class Printer {
         return (left, right) =>
           `SELECT ${items.join(", ")} FROM (${left}) AS "left" ${frame.how.toUpperCase()} JOIN (${right}) AS "right" ON ${on}`;
       }
-      case "set":
-        return (left, right) => `(${left}) ${frame.operator} (${right})`;
+      case "set": {
+        // DuckDB nests a chain of unions only if it has brackets.
+        const continues =
+          frame.left.kind === "set" && frame.left.operator === frame.operator && frame.operator.startsWith("UNION");
+        return (left, right) => `${continues ? left : `(${left})`} ${frame.operator} (${right})`;
+      }
       case "sort": {
         const keys = await resolver.all(frame.keys);
         return (rows) => `SELECT * FROM (${rows}) ORDER BY ${keys.join(", ")}`;

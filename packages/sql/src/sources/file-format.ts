@@ -30,6 +30,8 @@ export interface FileFormat {
   ): Promise<FileDescription>;
   /** Warns of values at the start of a file that may not be read as the user expects. `columns` are the stored ones. */
   warnOfSample?(file: InputFile, columns: readonly TableColumn[], action: Action): Promise<void>;
+  /** Says what has been found out about a text file, unless it is ordinary. */
+  explain?(file: InputFile, description: FileDescription, action: Action): Promise<string | undefined>;
   /** Cuts files into parts of about `bytes`, in order. A part that is a whole file has the file's size as its length. */
   cut(files: readonly InputFile[], bytes: number, description: FileDescription, action: Action): Promise<SplitPart[]>;
 }

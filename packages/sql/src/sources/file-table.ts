@@ -9,11 +9,13 @@ import type { ColumnBinding } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
 import type { FileScanSpec, SelectedColumn, Split, SplitPart } from "../task/file-scan.js";
+import { NARROW_COLUMNS_MAX } from "../task/wide-text.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { FileDescription, FileFormat } from "./file-format.js";
 import { checkPartitionColumn, inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
 import { enlargedSplitBytes, MIN_SPLIT_BYTES, splitBytes, totalBytes } from "./split-size.js";
 import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } from "./table.js";
+import { withWrittenColumns } from "./written-columns.js";
 
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
@@ -36,6 +38,8 @@ export interface Listing {
   readonly skip?: ((files: readonly InputFile[], request: ScanRequest) => Promise<readonly InputFile[]>) | undefined;
   /** Makes the files that a scan has not skipped readable, if they are not yet. */
   readonly open?: ((files: readonly InputFile[]) => Promise<readonly InputFile[]>) | undefined;
+  /** What `explain()` says about the first file. */
+  readonly findings?: string;
   /** The splits of all files, if they are given, or if the files are text. Cutting CSV files takes a job. */
   splits?: readonly Split[];
 }
@@ -72,7 +76,11 @@ export class FileSource {
       ? (this.#listing as Listing)
       : { fingerprint, files, ...(await this.#describe(files, action)) };
     this.#listing = listing;
-    return { ...this.tableOf(listing, action, input.scanned), listings: () => [input] };
+    const current = withWrittenColumns(listing, this.#paths.join("\0"), action.textColumns);
+    const [first] = action.isDryRun ? files : [];
+    const findings = first && (await this.#format.explain?.(first, current.description, action));
+    const table = this.tableOf(findings === undefined ? current : { ...current, findings }, action, input.scanned);
+    return { ...table, listings: () => [input] };
   }
 
   /** Returns the table of files that the caller has listed and described. Its scans add their files to `scanned`. */
@@ -101,6 +109,7 @@ export class FileSource {
           listing.partitionColumns.length > 0 ||
           listing.skip !== undefined ||
           isInferredJson(listing) ||
+          (listing.description.layout.format !== "parquet" && listing.columns.length > NARROW_COLUMNS_MAX) ||
           listing.description.mayBeLegacy === true,
         scan: async (bindings, requests) =>
           this.#scanWhole(listing, await filesOfAll(requests), bindings, requests, action),
@@ -184,7 +193,7 @@ export class FileSource {
   }
 
   #tableScan(
-    { columns, description, files: listed, totalCount = 0 }: Listing,
+    { columns, description, files: listed, totalCount = 0, findings }: Listing,
     files: readonly InputFile[],
     splits: readonly Split[],
     spec: Pick<FileScanSpec, "selected"> & Partial<FileScanSpec>,
@@ -199,9 +208,11 @@ export class FileSource {
       columns,
       selected,
       count: splits.length,
+      findings,
     });
     const rowBytes = selected.reduce((sum, { column }) => sum + plainBytes(column, description), 0);
-    const bindings = selected.map(({ alias, column }) => ({ name: alias, index: columns.indexOf(column) }));
+    const columnToIndex = new Map(columns.map((column, index) => [column, index]));
+    const bindings = selected.map(({ alias, column }) => ({ name: alias, index: columnToIndex.get(column) as number }));
     const rows = totalBytes(files) / description.bytesPerRow;
     return {
       // Running the scan again would add its bad records to the accumulator twice.
@@ -322,16 +333,17 @@ interface FileScan {
   readonly selected: readonly { readonly alias: string; readonly column: TableColumn }[];
   /** The number of tasks. */
   readonly count: number;
+  readonly findings?: string | undefined;
 }
 
 /** Describes a scan of files to the planner. */
-export function scanSource({ format, paths, listed, files, columns, selected, count }: FileScan) {
+export function scanSource({ format, paths, listed, files, columns, selected, count, findings }: FileScan) {
   const fileCount = files.length === listed.length ? files.length : `${files.length} of ${listed.length}`;
   const items = selected.map(({ alias, column }) => `${column.name} AS ${alias}`);
   const total = totalBytes(files);
   return {
     kind: "partitions",
-    label: `${format.name} ${paths.map((path) => withoutSecrets(String(path))).join(", ")} (files: ${fileCount}) [${items.join(", ")}]`,
+    label: `${format.name} ${paths.map((path) => withoutSecrets(String(path))).join(", ")} (files: ${fileCount}${findings === undefined ? "" : `, ${findings}`}) [${items.join(", ")}]`,
     count,
     bytes: bytesOfColumns(total, selected, columns),
     cheap: total <= MIN_SPLIT_BYTES && files.length <= 1,

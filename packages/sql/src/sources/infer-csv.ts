@@ -1,65 +1,144 @@
 /** Infers the columns of CSV files from their first records, and explains the records that prevent it. */
 
 import { VolleyError } from "volley";
-import { columnNames } from "volley/formats";
-import { separatorHint, showValue } from "volley/internal";
+import {
+  type CsvDescription,
+  type CsvFindings,
+  type CsvRecord,
+  csvRecords,
+  findFormats,
+  hasFieldCount,
+  hasTime,
+  LAYOUT_ADVICE,
+  type ValueFormat,
+  valueParser,
+} from "volley/formats";
+import { showValue } from "volley/internal";
+import { COLUMNS_MAX } from "../base/limits.js";
 import { quoteString } from "../base/sql-text.js";
-import { type CsvRecord, csvRecords, hasFieldCount } from "../task/csv-records.js";
 import type { CsvLayout } from "../task/file-scan.js";
 import { SKIP_ADVICE } from "../task/text-file.js";
 import { isMisreadInFormat } from "../types/misread-text.js";
-import { type Field, INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
+import { INSTANT, type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import { inferText, TEXT } from "./infer-text.js";
 import { type Action, warn } from "./table.js";
-import type { Sample } from "./text-samples.js";
+import { linesAbove, type Sample } from "./text-samples.js";
 
-interface CsvInference extends Pick<CsvLayout, "quoting" | "header" | "nullValue" | "formats" | "badRecords"> {
+interface CsvInference extends Pick<CsvLayout, "header" | "nullValue" | "formats" | "badRecords"> {
+  readonly options: Parameters<typeof findFormats>[2];
   /** Whether all columns are text. */
   readonly keepsText: boolean;
   readonly numFiles: number;
 }
 
 const CAST_ADVICE = "To compare the values as numbers, cast them or pass a schema";
+/** A number with a unit, such as 12% or 3 kg, or with one of several currencies. */
+const QUANTITY = /^\p{Sc}? ?(-?\d+(?:[.,]\d+)?) ?(?:[%\p{Sc}]| [\p{L}\u00b0]{1,3})?$/u;
 
 /** @throws FILE_DAMAGED for an irregular record, unless those are to be skipped */
 export async function inferCsvColumns(
-  samples: AsyncIterable<Sample>,
+  samples: AsyncIterable<Sample<CsvDescription>>,
   settings: CsvInference,
   action: Action,
-): Promise<Field[]> {
+): Promise<{ columns: TableColumn[]; findings: CsvFindings }> {
   // The first file decides the columns. A scan rejects a file that has others.
   let keyToColumn: Map<string, { name: string; values: Set<string> }> | undefined;
+  let firstLayout: CsvDescription | undefined;
   let numWholeFiles = 0;
-  for await (const { file, text, rowsMax } of samples) {
-    const records = regularRecords(text, file.path, rowsMax, settings);
+  for await (const sample of samples) {
+    const { layout, rowsMax } = sample;
+    const records = regularRecords(sample, settings);
     if (records.length <= rowsMax) numWholeFiles++;
-    const [first] = records;
-    if (first === undefined) continue;
-    const names = columnNames(settings.header ? first.fields : first.fields.map(() => ""));
-    keyToColumn ??= new Map(names.map((name) => [name.toLowerCase(), { name, values: new Set() }]));
-    for (const [position, name] of names.entries()) {
-      const values = keyToColumn.get(name.toLowerCase())?.values;
-      for (const record of records) {
-        if (record !== first || !settings.header) values?.add(record.fields[position] ?? settings.nullValue);
-      }
+    if (records.length === 0) continue;
+    if (layout.names.length > COLUMNS_MAX)
+      throw new VolleyError(
+        "INVALID_DATA",
+        `${sample.file.path} has ${layout.names.length} columns, but a DataFrame has at most ${COLUMNS_MAX}. Pass a schema, which names the columns to read, or use csvFile`,
+      );
+    firstLayout ??= layout;
+    keyToColumn ??= new Map(layout.names.map((name) => [name.toLowerCase(), { name, values: new Set() }]));
+    const sets = layout.names.map((name) => keyToColumn?.get(name.toLowerCase())?.values);
+    for (const { fields } of records.slice(settings.header ? 1 : 0)) {
+      for (let at = 0; at < sets.length; at++) sets[at]?.add(fields[at] ?? settings.nullValue);
     }
   }
-  if (keyToColumn === undefined)
+  if (keyToColumn === undefined || firstLayout === undefined)
     throw new VolleyError("FILE_NOT_FOUND", "the CSV files have no data from which to infer the columns");
-  const columns: Field[] = [];
-  for (const { name, values } of keyToColumn.values()) {
+  const sampled = Array.from(keyToColumn.values(), ({ name, values }) => {
     values.delete(settings.nullValue);
-    const type = settings.keepsText ? TEXT : await columnType(name, [...values], settings, action);
-    columns.push({ name, type });
+    return { name, values: [...values], kind: undefined };
+  });
+  const isSepFound = firstLayout.isSepFound;
+  if (settings.keepsText)
+    return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: { formats: [], isSepFound } };
+  const found = findFormats(sampled, firstLayout.quoting.sep, settings.options);
+  const columns: TableColumn[] = [];
+  const formats: [string, ValueFormat][] = [];
+  for (const { name, values } of sampled) {
+    const finding = found.get(name);
+    const format = finding?.doubt === undefined ? finding?.format : undefined;
+    const formatted = format !== undefined && !isStated(format, settings) && formattedColumn(name, values, format);
+    if (formatted) formats.push([name, format]);
+    columns.push(formatted || (await plainColumn(name, values, finding?.doubt, settings, action)));
   }
-  const empty = [...keyToColumn.values()].filter(({ values }) => values.size === 0).map(({ name }) => name);
-  if (empty.length > 0 && numWholeFiles < settings.numFiles && !settings.keepsText)
+  const empty = sampled.filter(({ values }) => values.length === 0).map(({ name }) => name);
+  if (empty.length > 0 && numWholeFiles < settings.numFiles)
     warn(
       action,
       "SCHEMA_GUESSED",
       `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
     );
-  return columns;
+  return { columns, findings: { formats, isSepFound } };
+}
+
+function isStated(format: ValueFormat, { formats }: CsvInference): boolean {
+  return typeof format === "string" && formats[hasTime(format) ? "TIMESTAMP" : "DATE"] !== undefined;
+}
+
+/** Returns undefined if the values would stay text even as plain numbers, like ids with a leading zero. */
+function formattedColumn(name: string, values: readonly string[], format: ValueFormat): TableColumn | undefined {
+  const parse = valueParser(format);
+  const plain = values.map((value) => parse(value) ?? value);
+  // 1,5 and 1,50 are one amount, whereas as plain text they could be two versions.
+  const distinct = typeof format === "string" ? plain : plain.map((text) => text.replace(/(\.\d+?)0+$/, "$1"));
+  const { type } = inferText([...new Set(withoutWholeTwins(distinct))]);
+  if (type === TEXT) return undefined;
+  return plain.every((text, at) => text === values[at]) ? { name, type } : { name, type, written: { format } };
+}
+
+/** Leaves out 12 if there is also 12.0. */
+function withoutWholeTwins(numbers: readonly string[]): string[] {
+  const all = new Set(numbers);
+  return numbers.filter((text) => !all.has(`${text}.0`));
+}
+
+async function plainColumn(
+  name: string,
+  values: string[],
+  doubt: string | undefined,
+  settings: CsvInference,
+  action: Action,
+): Promise<TableColumn> {
+  const type = await columnType(name, values, settings, action);
+  // A stated format of dates has ended the doubt.
+  if (doubt !== undefined && !/^(DATE|TIMESTAMP)/.test(type.id)) return { name, type: TEXT, written: { doubt } };
+  const misordered = type === TEXT ? misorderedQuantities(values) : undefined;
+  return misordered === undefined ? { name, type } : { name, type, written: { doubt: misordered } };
+}
+
+/** Says why a column of quantities is text, if the order of that text is seen to be another than theirs. */
+function misorderedQuantities(values: readonly string[]): string | undefined {
+  const isPlaceholder = (value: string) => /^(#.*|n\/?a|null|none|nan|\\N|[-?.])$/i.test(value);
+  const example = values.find((value) => isPlaceholder(value) || !/^[\d.,-]*$/.test(value));
+  if (example === undefined || !values.every((value) => QUANTITY.test(value) || isPlaceholder(value))) return undefined;
+  const sorted = values.filter((value) => !isPlaceholder(value)).sort();
+  const numbers = sorted.map((value) => Number(QUANTITY.exec(value)?.[1]?.replace(",", ".")));
+  const at = numbers.findIndex((number, index) => index > 0 && number < (numbers[index - 1] as number));
+  if (at < 0) return undefined;
+  const remedy = isPlaceholder(example)
+    ? `If it is a missing value, pass nullValue: ${showValue(example)}`
+    : "Extract the number, and cast it";
+  return `${showValue(example)} is not a number, and as text ${showValue(sorted[at])} is greater than ${showValue(sorted[at - 1])}. ${remedy}`;
 }
 
 async function columnType(name: string, values: string[], { formats }: CsvInference, action: Action): Promise<SqlType> {
@@ -97,13 +176,18 @@ async function haveFormat(values: readonly string[], type: SqlType, format: stri
   return (await fit(values.slice(0, 1))) && fit(values);
 }
 
-function regularRecords(text: string, path: string, rowsMax: number, settings: CsvInference): CsvRecord[] {
+function regularRecords(
+  { file: { path }, layout, text, rowsMax }: Sample<CsvDescription>,
+  settings: CsvInference,
+): CsvRecord[] {
   const records: CsvRecord[] = [];
-  for (const record of csvRecords(text, settings.quoting)) {
+  const above = linesAbove(layout);
+  for (const found of csvRecords(text, layout.quoting)) {
+    const record = above === 0 ? found : { ...found, line: above + found.line };
     if (records.length > rowsMax) break;
     if (record.text === "") continue;
     const [first = record] = records;
-    const problem = irregularity(record, first, records.length === 1, settings.quoting.sep);
+    const problem = irregularity(record, first);
     if (problem === undefined) records.push(record);
     else if (settings.badRecords === undefined || record === first) {
       const message = `${path}, line ${record.line}: ${showValue(record.text.split("\n")[0])} ${problem}`;
@@ -113,19 +197,13 @@ function regularRecords(text: string, path: string, rowsMax: number, settings: C
   return records;
 }
 
-function irregularity(record: CsvRecord, first: CsvRecord, isSecond: boolean, sep: string): string | undefined {
+function irregularity(record: CsvRecord, first: CsvRecord): string | undefined {
   if (record.hasStrayQuote)
     return (
       `has a quote that is not closed at the end of its field. To read quotes as text, pass quote: "". ` +
-      `If a backslash precedes the quotes inside fields, pass escape: "\\\\"${separatorHint(first.text, sep)}`
+      `If a backslash precedes the quotes inside fields, pass escape: "\\\\"`
     );
   const expected = first.fields.length;
   if (hasFieldCount(record, expected)) return undefined;
-  const found = record.fields.length;
-  const counts = `has ${found} fields, but line ${first.line} has ${expected}.`;
-  const hint = separatorHint(first.text, sep);
-  if (hint !== "") return `${counts} ${hint.trim()} Numbers with decimal commas are read as text.`;
-  if (found < expected) return `${counts} ${SKIP_ADVICE}`;
-  const title = isSecond ? ` If line ${first.line} is a title, remove it.` : "";
-  return `${counts} Quote the fields that contain ${JSON.stringify(sep)}, such as numbers with decimal commas. ${SKIP_ADVICE}${title}`;
+  return `has ${record.fields.length} fields, but line ${first.line} has ${expected}. ${LAYOUT_ADVICE} ${SKIP_ADVICE}`;
 }

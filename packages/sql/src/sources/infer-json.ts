@@ -3,6 +3,7 @@
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
 import { childPath } from "volley/schema";
+import { COLUMNS_MAX } from "../base/limits.js";
 import { showSchema } from "../types/show-schema.js";
 import { type Field, listType, mapType, type SqlType, scalarType, structType } from "../types/sql-type.js";
 import { numberType, TEXT } from "./infer-text.js";
@@ -14,7 +15,6 @@ const SHORT_DECIMAL = /^(?=.{3,15}$)-?\d+\.\d+$/;
 const NOT_FINITE = new Set(['"NaN"', '"Infinity"', '"-Infinity"']);
 /** An object with more keys uses them as data. Each row would have a null for each key of all other rows. */
 const NESTED_KEYS_MAX = 1000;
-const COLUMNS_MAX = 10_000;
 /** Deeper values stay JSON, which keeps the recursion over types shallow. */
 const DEPTH_MAX = 64;
 

@@ -6,7 +6,7 @@
 
 import type { ReadCsvOptions } from "volley";
 import { type InputFile, mapBatchesAsync } from "volley/extend";
-import { readRecordFiles } from "volley/formats";
+import { readRecordFiles, sampleRecordFiles } from "volley/formats";
 import { isOptimized, withoutSecrets } from "volley/internal";
 import { converterTo, fieldSchema, formatScalar, simpleChecks, typeOfSchema, type ZodSchema } from "volley/schema";
 import { quoteString } from "../base/sql-text.js";
@@ -23,6 +23,7 @@ import { listFiles, scanSource, splitInput } from "./file-table.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
 import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
+import { sampleCallOf } from "./text-samples.js";
 
 export interface RecordSource extends ZodColumns {
   readonly format: FileFormat;
@@ -73,6 +74,11 @@ async function scanRecords(
 
   const minPartitions = Math.max(1, Math.ceil(totalBytes(files) / splitBytes(files, action)));
   const name = `read.${format.name}`;
+  // The files that a filter skips also count, so that the formats do not depend on the query.
+  const { findings, explain } = await site.attribute(() =>
+    sampleRecordFiles(sampleCallOf(action), format.name, listed, options),
+  );
+  const explained = isDryRun ? await explain() : undefined;
   const usedFields = selected.map(({ column }) => column.name);
   const records = site.attribute(() =>
     readRecordFiles(
@@ -80,7 +86,7 @@ async function scanRecords(
       format.name,
       files,
       name,
-      { ...options, minPartitions, timeZone: settings.timeZone },
+      { ...options, minPartitions, timeZone: settings.timeZone, findings },
       usedFields,
     ),
   );
@@ -92,7 +98,10 @@ async function scanRecords(
   );
   return {
     // Running the scan again would repeat the user's transforms and add bad records to the accumulator twice.
-    source: { ...scanSource({ ...source, listed, files, selected, count: Math.max(1, count) }), cheap: false },
+    source: {
+      ...scanSource({ ...source, listed, files, selected, count: Math.max(1, count), findings: explained }),
+      cheap: false,
+    },
     input: piecesInput(
       rdd,
       columns,

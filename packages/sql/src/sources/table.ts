@@ -46,6 +46,8 @@ export interface Action {
   readonly onEnd: (cleanup: () => void) => void;
   /** The files of the scans that have been planned, by path. */
   readonly scannedFiles: Map<string, object>;
+  /** The keys of the inferred columns that its queries use as text. See sources/written-columns.ts. */
+  readonly textColumns: Set<string>;
 }
 
 /** The schema that the user has passed: a zod schema, or DuckDB's type names by column, in the order of the columns. */

@@ -1,31 +1,41 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
 import { VolleyError } from "volley";
-import { alignCsvRanges, type InputFile, type Planner, splitFiles } from "volley/extend";
-import { columnNames, isTabSeparated } from "volley/formats";
-import { collectStep, separatorHint } from "volley/internal";
+import { type InputFile, splitFiles } from "volley/extend";
+import {
+  type CsvStatement,
+  csvRecords,
+  type DeclaredColumn,
+  describeCsv,
+  describeJson,
+  findingsText,
+  NO_FINDINGS,
+  type NumberFormat,
+  readFileStart,
+  sampleCsv,
+  scanCsvRange,
+} from "volley/formats";
+import { alignRanges } from "volley/internal";
 import { quoteString } from "../base/sql-text.js";
 import { requireWrittenOrder } from "../task/csv-header.js";
-import { csvRecords } from "../task/csv-records.js";
-import { NO_QUOTING, type Quoting } from "../task/csv-scanner.js";
-import type { TextLayout } from "../task/file-scan.js";
+import type { CsvLayout, TextLayout } from "../task/file-scan.js";
 import { jsonProblem } from "../task/skip-bad-records.js";
-import { JSON_HEAD_BYTES, requireJsonLines } from "../task/stage-json.js";
-import type { TableColumn } from "../types/sql-type.js";
+import { isDateOrTimestamp } from "../types/changed-values.js";
+import { isNumeric, type TableColumn } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { inferCsvColumns } from "./infer-csv.js";
 import { JsonInference } from "./infer-json.js";
 import { type Action, warn } from "./table.js";
-import { readSample, readSamples } from "./text-samples.js";
+import { csvSyntax, jsonSyntax, readSample, readSamples, sampleCallOf } from "./text-samples.js";
 
-export interface CsvDialect extends Quoting {
-  readonly header: boolean;
+export interface CsvDialect extends CsvStatement {
   readonly isHeaderAssumed?: boolean;
   readonly inferSchema?: boolean | undefined;
   readonly enforceSchema?: boolean | undefined;
   readonly nullValue: string;
   /** Whether the user has not said what an empty field that differs from `nullValue` is. */
   readonly isEmptyAssumed?: boolean;
+  readonly decimal?: NumberFormat["decimal"] | undefined;
   readonly dateFormat?: string | undefined;
   readonly timestampFormat?: string | undefined;
 }
@@ -33,13 +43,12 @@ export interface CsvDialect extends Quoting {
 type SkipOption = TextLayout["badRecords"];
 
 const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20 };
+const EXPLAINED_BYTES = 2 * 2 ** 20;
 
-export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFormat {
+export function jsonFormat(multiLine: boolean | undefined, badRecords: SkipOption): FileFormat {
   async function infer(files: readonly InputFile[], action: Action) {
     const inference = new JsonInference();
-    const samples = readSamples(files, "json", { quoting: NO_QUOTING, header: false, isMultiLine }, action);
-    for await (const { file, text, rowsMax } of samples) {
-      if (!isMultiLine) requireJsonLines(Buffer.from(text.slice(0, JSON_HEAD_BYTES)), file);
+    for await (const { text, rowsMax } of readSamples(files, jsonSyntax(multiLine), action)) {
       for (const line of text.split("\n", rowsMax)) {
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
@@ -53,42 +62,27 @@ export function jsonFormat(isMultiLine: boolean, badRecords: SkipOption): FileFo
     async describe(files, declared, action) {
       const columns = declared ?? (await infer(files, action));
       return {
-        layout: { format: "json", isInferred: declared === undefined, isMultiLine, badRecords },
+        layout: { format: "json", isInferred: declared === undefined, multiLine, badRecords },
         columns,
         bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json,
       };
     },
 
-    cut: async (files, bytes) => splitFiles(files, isMultiLine ? Number.POSITIVE_INFINITY : bytes),
+    async explain(file, _, action) {
+      const { text } = await readFileStart(file, EXPLAINED_BYTES, sampleCallOf(action));
+      return findingsText(text, describeJson(text, file, multiLine, "objects"), NO_FINDINGS);
+    },
+
+    cut: async (files, bytes) => splitFiles(files, multiLine ? Number.POSITIVE_INFINITY : bytes),
   };
 }
 
-/** The format without the option `sep`, in which the name of the first file decides between commas and tabs. */
-export function csvOrTsvFormat(dialect: CsvDialect, badRecords: SkipOption): FileFormat {
-  const sepOf = (file: InputFile | undefined) => (file !== undefined && isTabSeparated(file) ? "\t" : ",");
-  const formatOf = (file: InputFile | undefined) => csvFormat({ ...dialect, sep: sepOf(file) }, badRecords);
-  return {
-    name: "csv",
-
-    async describe(files, declared, action) {
-      const [first] = files;
-      const other = files.find((file) => sepOf(file) !== sepOf(first));
-      if (other !== undefined)
-        throw new VolleyError(
-          "INVALID_DATA",
-          `the names of ${first?.path} and ${other.path} suggest different separators. Pass sep, or read them separately`,
-        );
-      const description = await formatOf(first).describe(files, declared, action);
-      const [only, second] = description.columns;
-      const hint = only !== undefined && second === undefined ? separatorHint(only.name, sepOf(first)) : "";
-      if (hint !== "") warn(action, "FORMAT_MISMATCH", `${first?.path} has only one column.${hint}`);
-      return description;
-    },
-
-    warnOfSample: async (file, ...others) => formatOf(file).warnOfSample?.(file, ...others),
-
-    cut: (files, ...others) => formatOf(files[0]).cut(files, ...others),
-  };
+/** A column whose format is stated needs no sample. */
+function declaredColumn({ name, type }: TableColumn, formats: CsvLayout["formats"]): DeclaredColumn {
+  const column = { name, isRequired: true };
+  if (isNumeric(type)) return { ...column, kind: "number" };
+  if (isDateOrTimestamp(type) && formats[type.id] === undefined) return { ...column, kind: "date" };
+  return { ...column, kind: type.id === "VARCHAR" ? undefined : "other" };
 }
 
 export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileFormat {
@@ -99,7 +93,6 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
     TIMESTAMP_TZ: timestampFormat,
   };
   const settings = {
-    delim: sep,
     quote,
     escape: dialect.escape,
     nullstr: nullValue,
@@ -118,7 +111,8 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
         format: "csv",
         isInferred: declared === undefined,
         options: options.join(", "),
-        quoting: dialect,
+        stated: dialect,
+        declared: declared?.map((column) => declaredColumn(column, formats)),
         header,
         isHeaderAssumed,
         enforceSchema,
@@ -131,21 +125,54 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
           declared.map(({ name }) => name),
           files[0]?.path ?? "the input",
         );
-      const settings = { ...layout, keepsText: dialect.inferSchema === false, numFiles: files.length };
-      const columns = declared ?? (await inferCsvColumns(readSamples(files, "csv", layout, action), settings, action));
+      const settings = {
+        ...layout,
+        options: dialect,
+        keepsText: dialect.inferSchema === false,
+        numFiles: files.length,
+      };
+      // DuckDB applies the stated formats of dates.
+      const sampled = { ...dialect, dateFormat: undefined, timestampFormat: undefined };
+      const { columns, findings } =
+        declared === undefined
+          ? await inferCsvColumns(readSamples(files, csvSyntax(dialect), action), settings, action)
+          : {
+              columns: declared,
+              findings: await sampleCsv(files, sampled, layout.declared ?? [], sampleCallOf(action)),
+            };
       const bytesPerRow = columns.length * ASSUMED_BYTES_PER_VALUE.csv;
-      return { layout, columns, bytesPerRow };
+      return { layout: { ...layout, findings }, columns, bytesPerRow };
+    },
+
+    async explain(file, { layout }, action) {
+      const { declared, findings } = layout as CsvLayout;
+      const { text } = await readFileStart(file, EXPLAINED_BYTES, sampleCallOf(action));
+      return findingsText(
+        text,
+        describeCsv(text, file, dialect, dialect.enforceSchema ? undefined : declared),
+        findings,
+      );
     },
 
     async warnOfSample(file, columns, action) {
       const isText = (column?: TableColumn) => column?.type.sql === "VARCHAR" && column.notNull !== true;
       if (dialect.isEmptyAssumed !== true || !columns.some(isText)) return;
-      const sample = await readSample(file, { quoting: dialect }, action);
+      const declared = columns.map((column) => ({ ...declaredColumn(column, formats), isRequired: false }));
+      // The scan reports what is wrong with the file.
+      const { layout, bytes: sample } = await readSample(
+        file,
+        csvSyntax({ ...dialect, skip: dialect.skip ?? 0 }, declared),
+        action,
+      ).catch((error: unknown) =>
+        VolleyError.is(error, "INVALID_DATA") ? { layout: undefined, bytes: undefined } : Promise.reject(error),
+      );
+      if (layout === undefined) return;
       if (nullValue === "" && (quote === "" || !sample.includes(quote + quote))) return;
-      const records = [...csvRecords(sample.toString(), dialect)].filter(({ text }) => text !== "");
-      const names = header ? columnNames(records.shift()?.fields ?? []) : undefined;
+      const records = [...csvRecords(sample.toString(), layout.quoting)].filter(({ text }) => text !== "");
+      if (header) records.shift();
+      const keyToIndex = new Map(layout.names.map((name, index) => [name.toLowerCase(), index]));
       const column = columns.find((each, position) => {
-        const byName = names?.findIndex((name) => name.toLowerCase() === each.name.toLowerCase());
+        const byName = header ? (keyToIndex.get(each.name.toLowerCase()) ?? -1) : undefined;
         const index = dialect.enforceSchema ? position : (byName ?? position);
         return (
           isText(each) &&
@@ -159,13 +186,14 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
       warn(action, "EMPTY_STRINGS_KEPT", message);
     },
 
-    async cut(files, bytes, _, { context, site, signal, isDryRun }) {
+    async cut(files, bytes, { layout }, action) {
       // The scanner that finds the starts of records knows only doubled quotes and one-byte separators.
       const isScannable = dialect.escape === quote && [sep, quote].every((text) => Buffer.byteLength(text) === 1);
       const ranges = splitFiles(files, isScannable ? bytes : Number.POSITIVE_INFINITY);
-      const planner: Pick<Planner, "collect"> = { collect: (rdd) => collectStep(rdd, signal) };
-      const quoting = { sep, quote, allowsSpaces: true };
-      return isDryRun ? ranges : site.attribute(() => alignCsvRanges(context, ranges, quoting, planner));
+      const declared = dialect.enforceSchema ? undefined : (layout as CsvLayout).declared;
+      const scan = scanCsvRange.bind(undefined, { ...dialect, allowsSpaces: true }, declared);
+      const { context, site, isDryRun } = action;
+      return isDryRun ? ranges : site.attribute(() => alignRanges(context, ranges, scan, sampleCallOf(action)));
     },
   };
 }

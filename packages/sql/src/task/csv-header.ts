@@ -2,22 +2,15 @@
 
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import { columnNames, warnOfRepeatedName, warnOfReplacedColumns } from "volley/formats";
-import { nearestName, separatorHint, showValue, warnOnce } from "volley/internal";
+import { type CsvDescription, normalName, warnOfRepeatedName, warnOfReplacedColumns } from "volley/formats";
+import { nearestName, showValue, warnOnce } from "volley/internal";
 import { reorderedKeys } from "volley/schema";
 import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import { type Field, scalarType, type TableColumn } from "../types/sql-type.js";
-import { type CsvRecord, csvRecords } from "./csv-records.js";
 import type { CsvLayout, Staging } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
-import { readChunks } from "./pieces.js";
-import { readHead } from "./text-file.js";
 
-export const HEADER_BYTES = 2 ** 20;
-const USUAL_HEADER_BYTES = 2 ** 14;
 const LISTED_NAMES_MAX = 20;
-
-const normalize = (name: string) => name.trim().toLowerCase();
 
 /**
  * Returns the columns of a staged file in its own order. Those that the table lacks have generated names.
@@ -26,18 +19,16 @@ const normalize = (name: string) => name.trim().toLowerCase();
  */
 export async function columnsOfFile(
   layout: CsvLayout,
-  header: CsvRecord | undefined,
+  { first: header, fields, names }: CsvDescription,
   staging: Staging,
 ): Promise<readonly TableColumn[]> {
   const { stored } = staging.spec;
   const { file } = staging.file.part;
-  if (header === undefined) return stored;
+  if (header === undefined || !layout.header) return stored;
   if (header.hasStrayQuote) {
-    const hint = separatorHint(header.text, layout.quoting.sep);
-    const message = `the header of ${file.path} has a quote that is not closed at the end of its field${hint}`;
+    const message = `the header of ${file.path} has a quote that is not closed at the end of its field. Check the options sep, quote and escape`;
     throw new VolleyError("FILE_DAMAGED", message, { details: { path: file.path } });
   }
-  const names = columnNames(header.fields);
   warnOfReplacedColumns(file, names, true);
   if (layout.enforceSchema) {
     checkPositions(stored, names, file);
@@ -46,9 +37,10 @@ export async function columnsOfFile(
   }
   const keyToColumn = new Map(stored.map((column) => [column.name.toLowerCase(), column]));
   const columns = names.map((name) => keyToColumn.get(name.toLowerCase()));
-  const missing = stored.find((column) => !columns.includes(column));
+  const found = new Set(columns);
+  const missing = stored.find((column) => !found.has(column));
   if (layout.isInferred) {
-    warnOfRepeatedName(header.fields, names);
+    warnOfRepeatedName(fields, names);
     if (missing !== undefined || columns.includes(undefined)) {
       const first = listNames(stored.map(({ name }) => name));
       const advice = "Read the files separately, or pass a schema with only the columns that they have in common";
@@ -62,26 +54,11 @@ export async function columnsOfFile(
       "INVALID_DATA",
       `${file.path} has no column ${showValue(missing.name)}. Its header has ${listNames(names)}.` +
         `${nearest === undefined ? "" : ` Did you mean ${showValue(nearest)}?`} To match the schema by position, pass ` +
-        `enforceSchema: true, or header: false if the first line is a row${separatorHint(header.text, layout.quoting.sep)}`,
+        `enforceSchema: true, or header: false if the first line is a row`,
       { details: { path: file.path } },
     );
   }
   return columns.map((column, at) => column ?? { name: `${GENERATED_PREFIX}unused${at}`, type: scalarType("VARCHAR") });
-}
-
-/** Returns undefined if the file has only blank lines. */
-export function readHeader({ quoting }: CsvLayout, { file: { localPath, part } }: Staging): CsvRecord | undefined {
-  let header: CsvRecord | undefined;
-  for (const bytes of [USUAL_HEADER_BYTES, HEADER_BYTES]) {
-    const [head = new Uint8Array()] = part.start === 0 ? readChunks(localPath, bytes) : readHead(bytes, part.file);
-    const text = new TextDecoder().decode(head);
-    for (header of csvRecords(text, quoting)) {
-      if (header.text !== "") break;
-    }
-    const mayBeCut = header === undefined || header.hasStrayQuote || header.start + header.text.length >= text.length;
-    if (head.length < bytes || !mayBeCut) break;
-  }
-  return header?.text === "" ? undefined : header;
 }
 
 function listNames(names: readonly string[]): string {
@@ -90,11 +67,11 @@ function listNames(names: readonly string[]): string {
 }
 
 function checkPositions(columns: readonly Field[], header: readonly string[], { path }: InputFile): void {
-  const inFile = header.map(normalize);
+  const inFile = header.map(normalName);
   const names = columns.map(({ name }) => name);
-  const renamed = names.filter((name, index) => normalize(name) !== inFile[index]);
+  const renamed = names.filter((name, index) => normalName(name) !== inFile[index]);
   if (reorderedKeys(names).some((name) => renamed.includes(name))) requireWrittenOrder(names, path);
-  if (renamed.some((name) => inFile.includes(normalize(name))))
+  if (renamed.some((name) => inFile.includes(normalName(name))))
     warnOnce(
       "FORMAT_MISMATCH",
       `A CSV file has the header ${listNames(header)}, but enforceSchema reads its columns as ${listNames(names)}. ` +
@@ -127,8 +104,8 @@ async function requireHeader(
   path: string,
   connection: KernelConnection,
 ): Promise<void> {
-  const names = columns.map(({ name }) => normalize(name));
-  if (fields.some((field) => names.includes(normalize(field))) || columns.every(({ type }) => type.id === "VARCHAR"))
+  const names = columns.map(({ name }) => normalName(name));
+  if (fields.some((field) => names.includes(normalName(field))) || columns.every(({ type }) => type.id === "VARCHAR"))
     return;
   const tests = columns.map(({ type }, index) => {
     const field = fields[index] ?? "";

@@ -1,13 +1,7 @@
 /** Counts the records of CSV text, as DuckDB divides them. */
 
+import type { Quoting } from "volley/formats";
 import { CsvQuotes } from "volley/internal";
-
-export interface Quoting {
-  readonly sep: string;
-  /** Empty if fields are never quoted, as in JSON Lines. */
-  readonly quote: string;
-  readonly escape: string;
-}
 
 export class CsvScanner {
   /** The number of line feeds outside quotes. */
@@ -18,6 +12,8 @@ export class CsvScanner {
   lineEnd: "\n" | "\r\n" | undefined;
   readonly #quotes: CsvQuotes;
   #offset = 0;
+  #recordStart = 0;
+  #longestRecord = 0;
   /** The number of carriage returns outside quotes, and of those that a line feed follows. */
   #carriageReturns = 0;
   #pairs = 0;
@@ -32,6 +28,11 @@ export class CsvScanner {
     return this.#quotes.isInside;
   }
 
+  /** The length in bytes of the longest record, including an unfinished one. */
+  get longestRecord(): number {
+    return Math.max(this.#longestRecord, this.#offset - this.#recordStart);
+  }
+
   /** Whether the records end in more than one of LF, CRLF and CR. */
   get hasMixedLineEnds(): boolean {
     const counts = [this.records - this.#pairs, this.#pairs, this.#carriageReturns - this.#pairs];
@@ -42,6 +43,8 @@ export class CsvScanner {
   push(chunk: Uint8Array): this {
     const quotes = this.#quotes;
     for (let at = quotes.readLine(chunk, 0); at >= 0; at = quotes.readLine(chunk, at)) {
+      this.#longestRecord = Math.max(this.#longestRecord, this.#offset + at - 1 - this.#recordStart);
+      this.#recordStart = this.#offset + at;
       if (quotes.state === "afterCarriageReturn") {
         this.#carriageReturns++;
         this.#carriageReturnEnd = this.#offset + at;
@@ -77,16 +80,6 @@ export function* withLineFeeds(chunks: Iterable<Uint8Array>, quoting: Quoting): 
     }
     yield Buffer.concat([...parts, chunk.subarray(start)]);
   }
-}
-
-/** Returns the first record without its line end. With `endsAtLineFeed`, a lone carriage return does not end it. */
-export function headerRecord(head: Uint8Array, quoting: Quoting, endsAtLineFeed: boolean): string {
-  const quotes = new CsvQuotes({ ...quoting, allowsSpaces: true });
-  let start = head[0] === 0xef && head[1] === 0xbb && head[2] === 0xbf ? 3 : 0;
-  while (head[start] === 10 || head[start] === 13) start++;
-  let end = quotes.readLine(head, start);
-  while (endsAtLineFeed && end >= 0 && quotes.state !== "afterLineFeed") end = quotes.readLine(head, end);
-  return new TextDecoder().decode(head.subarray(start, end < 0 ? head.length : end)).replace(/\r?\n$|\r$/, "");
 }
 
 /** The quoting of JSON Lines, in which every line feed ends a record. */

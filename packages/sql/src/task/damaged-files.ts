@@ -1,15 +1,15 @@
 /** Attributes DuckDB's errors to the user's files. */
 
 import { VolleyError } from "volley";
-import { MULTI_LINE_ADVICE } from "volley/formats";
-import { nullValueHint, separatorHint } from "volley/internal";
+import { LAYOUT_ADVICE, MULTI_LINE_ADVICE } from "volley/formats";
+import { ENCODING_ADVICE, nullValueHint } from "volley/internal";
 import { parseError } from "../base/duckdb.js";
 import type { StagedFile } from "./file-scan.js";
 import type { KernelConnection } from "./kernel.js";
 import { misreadError, misshapenError } from "./misread-line.js";
 import { isConversionError } from "./stored-types.js";
 import { isMisreadError, misreadPrefix } from "./text-conversions.js";
-import { ENCODING_ADVICE, SKIP_ADVICE } from "./text-file.js";
+import { SKIP_ADVICE } from "./text-file.js";
 
 /** Errors of these kinds say nothing about the input. */
 const UNRELATED = ["Out of Memory", "INTERNAL", "FATAL"];
@@ -51,23 +51,22 @@ export async function findDamagedFile(
 }
 
 /** Returns the error for a file that DuckDB cannot read, with the user's paths in place of the local copies. */
-export function damagedFileError(error: unknown, { part }: StagedFile, staged: readonly StagedFile[]): VolleyError {
+export function damagedFileError(
+  error: unknown,
+  { part, linesAbove = 0 }: StagedFile,
+  staged: readonly StagedFile[],
+): VolleyError {
   // The rest of the message suggests reader options that Volley does not have.
   const advice =
     /Possible (?:fixes|solution)|Try auto-detecting|Try setting|Candidate bindings|Column \S+ is being converted|The search space/i;
   let detail = parseError(error).text.split(advice)[0]!;
   for (const file of staged) detail = detail.replaceAll(file.localPath, file.part.file.path);
   detail = detail.trim().replace(/\s*\n\s*/g, "; ");
-  // DuckDB quotes the line that it cannot read, and lists the options in its advice.
-  const [, line = ""] = /Original Line: (.*)/.exec(parseError(error).text) ?? [];
-  const [, sep = ","] = /delimiter = (.+?) \(Set By User/.exec(parseError(error).text) ?? [];
+  detail = detail.replace(/(?<=on Line: )\d+/, (line) => String(linesAbove + Number(line)));
   const origin = part.start > 0 && /\bline\b/i.test(detail) ? ` (lines are counted from byte ${part.start})` : "";
-  // The task of a later part may fail first, and it has not seen that the file begins with an array.
-  if (part.start > 0 && /Malformed JSON|Expected OBJECT/.test(detail)) detail += ` ${MULTI_LINE_ADVICE}`;
+  if (/Malformed JSON/.test(detail)) detail += ` ${MULTI_LINE_ADVICE}`;
+  if (/Expected Number of Columns/.test(detail)) detail += `\n${LAYOUT_ADVICE}`;
   if (/Invalid unicode|invalid UTF-8/i.test(detail)) detail += `\n${ENCODING_ADVICE}`;
   else if (/Expected Number of Columns|Malformed JSON|Expected OBJECT/.test(detail)) detail += `\n${SKIP_ADVICE}`;
-  return new VolleyError(
-    "FILE_DAMAGED",
-    `cannot read ${part.file.path}${origin}: ${detail}${nullValueHint(detail)}${separatorHint(line, sep)}`,
-  );
+  return new VolleyError("FILE_DAMAGED", `cannot read ${part.file.path}${origin}: ${detail}${nullValueHint(detail)}`);
 }

@@ -3,19 +3,23 @@
 import { join } from "node:path";
 import type { BadRecordsOption } from "volley";
 import { type FileRange, type InputFile, localPathOf, readFileRange } from "volley/extend";
-import { warnOfReplacedColumns } from "volley/formats";
+import {
+  type CsvFindings,
+  type CsvStatement,
+  type DeclaredColumn,
+  type Quoting,
+  warnOfReplacedColumns,
+} from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { RangeOperand, RangeTest } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import { containsInstant } from "../types/parquet-instants.js";
 import { structType, type TableColumn } from "../types/sql-type.js";
 import { countedQuery } from "./counted-files.js";
-import type { Quoting } from "./csv-scanner.js";
 import type { FileView, TableLayout } from "./data-file.js";
 import { type KernelConnection, newScratchDirectory } from "./kernel.js";
 import { rejectLegacyDates, type SparkMetadata } from "./legacy-calendar.js";
 import { rejectLegacyLists } from "./legacy-lists.js";
-import { readChunks } from "./pieces.js";
 import { checkReplacedColumns } from "./replaced-columns.js";
 import type { RowGroupRun } from "./row-groups.js";
 import { partitionLiteral, partitionValue, scanQuery } from "./scan-query.js";
@@ -23,8 +27,7 @@ import { stageParquet } from "./stage-parquet.js";
 import { stageText } from "./stage-text.js";
 import { type StatisticsFilter, statisticsFilter } from "./statistics.js";
 import { type Conversions, conversionsOf, type Returned } from "./stored-types.js";
-import type { TextCheck } from "./text-conversions.js";
-import { startsWithByteOrderMark } from "./text-file.js";
+import type { ScalarConversion, TextCheck } from "./text-conversions.js";
 
 export type FileLayout = ParquetLayout | TextLayout;
 export type TextLayout = JsonLayout | CsvLayout;
@@ -45,14 +48,18 @@ interface TextSettings {
 
 export interface JsonLayout extends TextSettings {
   readonly format: "json";
-  readonly isMultiLine: boolean;
+  /** The option, if it is stated. */
+  readonly multiLine: boolean | undefined;
 }
 
 export interface CsvLayout extends TextSettings {
   readonly format: "csv";
-  /** The dialect, as arguments of `read_csv`. */
+  /** The dialect without the separator, as arguments of `read_csv`. */
   readonly options: string;
-  readonly quoting: Quoting;
+  readonly stated: CsvStatement & { readonly decimal?: string | undefined };
+  /** The columns of the user's schema. */
+  readonly declared: readonly DeclaredColumn[] | undefined;
+  readonly findings: CsvFindings;
   readonly nullValue: string;
   /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
   readonly formats: Readonly<Record<string, string | undefined>>;
@@ -108,6 +115,11 @@ export interface StagedFile {
   /** Staging may replace the file with a corrected copy. */
   localPath: string;
   readonly part: SplitPart;
+  /** What staging has found of a CSV file: its dialect, and the number of lines above its header, which a copy lacks. */
+  quoting?: Quoting;
+  linesAbove?: number;
+  /** Whether the copy of a JSON file has a line for each value, unlike the file. */
+  isMultiLine?: boolean;
   /** Reads the selected columns of this file alone. It is set once the file has been staged. */
   query?: string;
   /** How the file is read. It is set with `query`. */
@@ -125,6 +137,8 @@ export interface ScanContext {
   readonly triesParallelCsv: boolean;
   /** Whether CSV has a quoted null in a column that is not text, which needs a slower conversion. */
   readonly hasQuotedNulls?: boolean;
+  /** Whether a line of JSON is longer than DuckDB's default allows. A larger limit for all files would need too much memory. */
+  readonly hasLongLines?: boolean;
   /** The parts whose bad records the task has reported. It stages them again if it repeats its query. */
   readonly reportedParts?: Set<SplitPart>;
 }
@@ -155,6 +169,8 @@ export interface Reader {
   readonly conversions?: Conversions | undefined;
   /** For a text file, the conditions under which the conversions fail. */
   readonly checks?: readonly TextCheck[];
+  /** For a text file, the conversions that many columns can share. */
+  readonly scalars?: ReadonlyMap<string, ScalarConversion>;
 }
 
 export interface Scan {
@@ -189,10 +205,7 @@ export async function stageParts(
   for (const [index, part] of parts.entries()) {
     if (rowLimit !== undefined && rowLimit <= 0) break;
     const isWhole = layout.format === "parquet" || (part.length === part.file.size && rowLimit === undefined);
-    const local = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
-    const isConverted =
-      layout.format === "json" && local !== undefined && (layout.isMultiLine || hasByteOrderMark(local));
-    const inPlace = isConverted ? undefined : local;
+    const inPlace = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
     const file: StagedFile = { localPath: inPlace ?? scratchPath(`${index}.${layout.format}`), part };
     staged.push(file);
     if (layout.format === "parquet" && layout.table === undefined && part.file.partitionValues?.length)
@@ -327,9 +340,4 @@ function canShareScan({ stored, selected }: FileScanSpec, scan: Scan, reader: Re
 async function writeEmptyFile(columns: readonly TableColumn[], path: string, connection: KernelConnection) {
   const items = columns.map(({ name, type }) => `CAST(NULL AS ${type.sql}) AS ${quoteName(name)}`);
   await connection.run(`COPY (SELECT ${items.join(", ")} WHERE FALSE) TO ${quoteString(path)} (FORMAT parquet)`);
-}
-
-function hasByteOrderMark(path: string): boolean {
-  const [head] = readChunks(path, 3);
-  return startsWithByteOrderMark(head);
 }

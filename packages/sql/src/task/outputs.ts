@@ -4,7 +4,15 @@ import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
 import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
-import { checkPartitionValue, type DeltaFileLayout, type PartitionKey, type SaveSettings } from "volley/formats";
+import {
+  checkPartitionValue,
+  csvRecords,
+  csvStart,
+  type DeltaFileLayout,
+  type PartitionKey,
+  type SaveSettings,
+} from "volley/formats";
+import { CsvQuotes } from "volley/internal";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";
@@ -77,6 +85,8 @@ const REPORTED_PARTITIONS_MAX = 8;
  */
 const ROW_GROUP_MEMORY_FRACTION = 1 / 8;
 
+const STAR_KEY = "volley_star_column";
+
 const COPY_OPTIONS = {
   // Exchanges are read once, so dictionaries and compression would cost more than they save.
   exchange: "FORMAT parquet, COMPRESSION uncompressed, DICTIONARY_SIZE_LIMIT 0",
@@ -141,10 +151,13 @@ export async function copyToFiles(
   dialect = { sep: ",", header: true },
 ): Promise<WrittenFile[]> {
   const target = join(newScratchDirectory(), "output");
-  const partitioning = partitionBy.length === 0 ? "" : `, PARTITION_BY (${partitionBy.map(quoteName).join(", ")})`;
+  // Even in quotes, DuckDB takes the name * for all columns.
+  const keys = partitionBy.map((name) => (name === "*" ? STAR_KEY : quoteName(name)));
+  const query = keys.includes(STAR_KEY) ? `SELECT * RENAME ("*" AS ${STAR_KEY}) FROM (${sql})` : sql;
+  const partitioning = keys.length === 0 ? "" : `, PARTITION_BY (${keys.join(", ")})`;
   // Where the temporary directory ignores case, `US` and `us` share a directory, and one file would replace the other.
   const naming = partitionBy.length === 0 || format === "exchange" ? "" : ", FILENAME_PATTERN 'data_{i}_{uuid}'";
-  const copy = `COPY (${sql}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${naming}${options}`;
+  const copy = `COPY (${query}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${naming}${options}`;
   let written: Omit<WrittenFile, "directory">[];
   if (format === "csv" || format === "json") {
     // DuckDB reports the rows of each file only for Parquet.
@@ -158,7 +171,7 @@ export async function copyToFiles(
   const files = written.map((file) => ({
     ...file,
     path: storedPath(file.path),
-    directory: relative(target, file.path).split(sep).slice(0, -1).join("/"),
+    directory: relative(target, file.path).split(sep).slice(0, -1).join("/").replace(`${STAR_KEY}=`, "%2A="),
   }));
   // A partition may have several files, which DuckDB numbers in the order of their rows.
   return files.sort((a, b) => a.path.length - b.path.length || (a.path < b.path ? -1 : 1));
@@ -255,11 +268,12 @@ function stateReader(columns: readonly Field[]): ChunkReader {
 
 /** Copies the files of a task into the output of a save. */
 export async function savePieces(
-  { format, compression }: FileSettings,
+  settings: FileSettings,
   keys: readonly SavedKey[],
   batches: AsyncIterable<Batch<OutputPiece>>,
   output: TaskOutput,
 ): Promise<void> {
+  const { format, compression } = settings;
   const isGzipped = format !== "parquet" && compression === "gzip";
   let file: OutputWriter | undefined;
   for await (const batch of batches) {
@@ -273,9 +287,19 @@ export async function savePieces(
           compression: isGzipped ? "gzip" : undefined,
         });
       }
-      file?.write(bytes, rows);
+      file?.write(first && format === "csv" ? withOwnStart(bytes, settings) : bytes, rows);
     }
   }
+}
+
+/** Replaces DuckDB's header by the one that the writer of RDDs writes, which quotes more names. */
+function withOwnStart(bytes: Uint8Array, settings: FileSettings): Uint8Array {
+  const quoting = { sep: settings.sep, quote: '"', escape: '"' };
+  const end = settings.header ? new CsvQuotes(quoting).readLine(bytes, 0) : 0;
+  if (end < 0) return bytes;
+  const [header] = csvRecords(Buffer.from(bytes.subarray(0, end)).toString(), quoting);
+  const start = Buffer.from(csvStart(header?.fields ?? [], settings));
+  return start.equals(bytes.subarray(0, end)) ? bytes : Buffer.concat([start, bytes.subarray(end)]);
 }
 
 function checkDirectory(directory: string, keys: readonly SavedKey[]): void {

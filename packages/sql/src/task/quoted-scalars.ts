@@ -7,7 +7,7 @@ import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
 import { fieldOf, isRecord } from "volley/schema";
 import { childType, type Field, integerBits, isFloat, isInteger, type SqlType } from "../types/sql-type.js";
-import type { JsonLayout, Staging } from "./file-scan.js";
+import type { Staging } from "./file-scan.js";
 import { readChunks } from "./pieces.js";
 import { placeOf, SKIP_ADVICE, wholeLines } from "./text-file.js";
 import { CHUNK_BYTES, keyPattern, parseLine } from "./unknown-fields.js";
@@ -44,7 +44,8 @@ function checkedKeys({ name, type }: Field): string[] {
 }
 
 /** Checks the columns that the query uses. Only the lines that two patterns select are parsed. @throws FILE_DAMAGED */
-export function refuseQuotedScalars(layout: JsonLayout, { spec, file: { localPath, part } }: Staging): void {
+export function refuseQuotedScalars({ spec, file }: Staging): void {
+  const { localPath, part } = file;
   const used = spec.selected.flatMap((item) => (item.isStored && !item.isUnused ? [item.column] : []));
   const keys = used.flatMap(checkedKeys).map(keyPattern);
   if (keys.length === 0) return;
@@ -58,7 +59,7 @@ export function refuseQuotedScalars(layout: JsonLayout, { spec, file: { localPat
     for (const [index, line] of isSuspect(text) ? lines.entries() : []) {
       const problem = isSuspect(line) ? quotedScalarProblem(parseLine(line.trim()), used) : undefined;
       if (problem === undefined) continue;
-      const place = placeOf(part, linesBefore + index + 1, layout);
+      const place = placeOf(file, linesBefore + index + 1);
       const message = `cannot read ${place}: ${problem}. Declare it as VARCHAR, and cast it.\n${SKIP_ADVICE}`;
       throw new VolleyError("FILE_DAMAGED", message, { details: { path: part.file.path } });
     }

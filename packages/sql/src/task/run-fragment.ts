@@ -34,7 +34,7 @@ import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
 import { firstRowPosition, resetRowPositions } from "./row-positions.js";
-import { isQuotedNullError } from "./stage-text.js";
+import { isLongLineError, isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 
 /** One parent RDD of a fragment, whose rows are Parquet pieces or file splits. */
@@ -123,6 +123,7 @@ export async function runFragment(
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
   let triesParallelCsv = spec.whole !== undefined && hasCsv;
   let hasQuotedNulls = false;
+  let hasLongLines = false;
   const reportedParts = new Set<SplitPart>();
   for (;;) {
     resetRowPositions();
@@ -134,6 +135,7 @@ export async function runFragment(
         scans,
         triesParallelCsv,
         hasQuotedNulls,
+        hasLongLines,
         reportedParts,
       });
       const rows = await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
@@ -147,6 +149,10 @@ export async function runFragment(
         spec.inputs.some(({ reader }) => reader.kind === "files" && isQuotedNullError(error, reader))
       ) {
         hasQuotedNulls = true;
+        continue;
+      }
+      if (!hasLongLines && isLongLineError(error)) {
+        hasLongLines = true;
         continue;
       }
       const damaged = await findDamagedFile(error, scans.flat(), connection);

@@ -3,6 +3,7 @@ import { fileList, MAY_HAVE_NAN, NO_HIVE_PARTITIONING, quoteName, quoteString, s
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { FileScanSpec, Reader, Scan, SelectedColumn, SplitPart } from "./file-scan.js";
 import type { RowGroupRun } from "./row-groups.js";
+import { sharedConversions } from "./wide-text.js";
 
 /** `schemaFiles` are files without rows that add their columns to those of the others, unless those have conversions. */
 export function scanQuery(
@@ -12,11 +13,21 @@ export function scanQuery(
 ): string {
   const extra = reader.conversions === undefined ? schemaFiles : [];
   const sources = files.map(({ part }) => part.file);
-  const select = selectList(selected.map((item) => `${columnValue(item, sources, reader)} AS ${item.alias}`));
+  const lists = sharedConversions(selected, reader, files);
+  const isListed = (item: SelectedColumn) => item.isStored && lists.elements.has(item.column.name);
+  const itemOf = (item: SelectedColumn, from = reader) => `${columnValue(item, sources, from)} AS ${item.alias}`;
+  const select = selectList([
+    ...selected.filter((item) => !isListed(item)).map((item) => itemOf(item)),
+    ...lists.items,
+  ]);
   const paths = fileList([...files.map(({ localPath }) => localPath), ...extra]);
   const nan = layout.format === "parquet" ? `, ${MAY_HAVE_NAN}` : "";
   const options = `${NO_HIVE_PARTITIONING}${nan}${reader.options}${extra.length > 0 ? ", union_by_name = true" : ""}`;
   const query = `SELECT ${select} FROM read_${layout.format}(${paths}, ${options})`;
+  if (lists.elements.size > 0) {
+    const listed = { ...reader, conversions: lists.elements };
+    return `SELECT ${selected.map((item) => (isListed(item) ? itemOf(item, listed) : item.alias)).join(", ")} FROM (${query})`;
+  }
   // A file with skipped rows has a scan of its own.
   const skipped = files[0]!.part.skippedRows;
   const kept = skipped === undefined ? reader.view?.condition : `file_row_number NOT IN (${skipped.join(", ")})`;
@@ -40,7 +51,7 @@ function columnValue(
     type,
     fields,
   );
-  if (notNull !== true) return value;
+  if (notNull !== true || conversions?.get(name) === "NULL") return value;
   return `coalesce(${value}, error(${quoteString(`column "${name}" is declared "not null", but has a null value`)}))`;
 }
 

@@ -1,12 +1,11 @@
 /** Applies the option `badRecords` without zod: DuckDB reads a copy of the staged file that has only the good records. */
 
-import { BadRecords, Rejection } from "volley/formats";
+import { BadRecords, csvRecords, hasFieldCount, type Quoting, Rejection } from "volley/formats";
 import { showValue } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
 import { childType, type SqlType, structType } from "../types/sql-type.js";
-import { csvRecords, hasFieldCount } from "./csv-records.js";
-import { CsvScanner, type Quoting } from "./csv-scanner.js";
+import { CsvScanner } from "./csv-scanner.js";
 import type { Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { quotedScalarProblem } from "./quoted-scalars.js";
@@ -40,8 +39,8 @@ export async function skipBadRecords(
   const { file, spec, connection, scratchPath } = staging;
   const { localPath: original, part } = file;
   const records = () =>
-    layout.format === "csv"
-      ? csvTextRecords(original, layout.quoting, numFields, layout.header && part.start === 0)
+    layout.format === "csv" && file.quoting !== undefined
+      ? csvTextRecords(original, file.quoting, numFields, layout.header && part.start === 0)
       : jsonTextRecords(original, structType(spec.stored), !layout.isInferred);
   // A blank line keeps the numbers of the later lines, but in CSV with one column it is a null.
   const blankLine = layout.format === "csv" && numFields === 1 ? "" : "\n";
@@ -121,18 +120,11 @@ function* wholeRecords(path: string, quoting: Quoting): Generator<{ offset: numb
   for (const chunk of readChunks(path)) {
     pending += Buffer.from(chunk).toString("latin1");
     const length = scanner.push(chunk).lastRecordEnd - offset;
-    yield withoutByteOrderMark(offset, pending.slice(0, length));
+    yield { offset, text: pending.slice(0, length) };
     pending = pending.slice(length);
     offset += length;
   }
-  yield withoutByteOrderMark(offset, pending);
-}
-
-function withoutByteOrderMark(offset: number, text: string): { offset: number; text: string } {
-  const mark = asBytes("\ufeff");
-  return offset === 0 && text.startsWith(mark)
-    ? { offset: mark.length, text: text.slice(mark.length) }
-    : { offset, text };
+  yield { offset, text: pending };
 }
 
 function* jsonTextRecords(path: string, row: SqlType, isDeclared: boolean): Generator<TextRecord[]> {

@@ -1,86 +1,125 @@
-/** Checks the local copy of a JSON file for what DuckDB's reader would lose or misreport. */
+/** Prepares a part of a JSON file for DuckDB, which reads JSON Lines in place, and otherwise a copy in that form. */
 
-import { renameSync } from "node:fs";
-import { VolleyError } from "volley";
-import type { InputFile } from "volley/extend";
-import { MULTI_LINE_ADVICE, mayHaveLongNumber, quoteLongNumbers } from "volley/formats";
-import { warnOnce } from "volley/internal";
-import { withText } from "../types/changed-values.js";
-import { fieldType, isFloat, type SqlType, structType } from "../types/sql-type.js";
-import type { Staging } from "./file-scan.js";
+import { truncateSync } from "node:fs";
+import {
+  arrayLines,
+  type DeclaredField,
+  describeJson,
+  FieldSearch,
+  type OpenRange,
+  RECORD_BYTES_MAX,
+} from "volley/formats";
+import { childType, type SqlType, structType } from "../types/sql-type.js";
+import type { JsonLayout, Reader, Staging } from "./file-scan.js";
+import { keepLongNumbers } from "./long-numbers.js";
 import { readChunks, writeChunks } from "./pieces.js";
-import { wholeLines } from "./text-file.js";
+import { refuseQuotedScalars } from "./quoted-scalars.js";
+import { skipBadRecords } from "./skip-bad-records.js";
+import { columnsArgument, textConversions } from "./text-conversions.js";
+import { placeOf, RecordTooLong, readLinesInRange, wholeLines } from "./text-file.js";
+import { PLAIN_VALUES, requireKnownFields } from "./unknown-fields.js";
 
-/** A string with the colon that makes it a key, a number, a bracket or the end of a line. */
-const TOKEN = /("[^"\\\n]*(?:\\.[^"\\\n]*)*")([ \t]*:)?|-?\d[\d.eE+-]*|[{}[\]\n]/g;
+const SEARCH_BYTES = 2 ** 16;
+const LINE_FEED = 10;
+/** DuckDB's default. */
+const USUAL_LINE_BYTES_MAX = 2 ** 24;
 
-/** The start of a file that `requireJsonLines` looks at. */
-export const JSON_HEAD_BYTES = 256;
-
-/** @throws FILE_DAMAGED if a file that is read as JSON Lines begins with an array, or with an indented object */
-export function requireJsonLines(head: Uint8Array, { path }: InputFile): void {
-  if (/^\s*(\[|\{\s*\n\s+")/.test(new TextDecoder().decode(head.subarray(0, JSON_HEAD_BYTES))))
-    throw new VolleyError("FILE_DAMAGED", `${path}, line 1: expected one JSON object per line. ${MULTI_LINE_ADVICE}`);
-}
-
-/** DuckDB parses a number with a fraction as a double, whatever the type of its column. Strings keep their digits. */
-export function keepLongNumbers({ spec, file, scratchPath }: Staging, isInferred: boolean): void {
-  const used = structType(spec.selected.flatMap((item) => (item.isStored && !item.isUnused ? [item.column] : [])));
-  const scalars: SqlType[] = [];
-  withText(used, (scalar) => scalars.push(scalar) < 0);
-  if (!scalars.some((scalar) => isInferred || !isFloat(scalar)) || !hasLongNumber(file.localPath)) return;
-  const hasJson = scalars.some(isJson);
-  const quote = (text: string) => (hasJson ? quoteOutsideJson(text, used) : quoteLongNumbers(text));
-  function* quoted() {
-    for (const chunk of wholeLines(readChunks(file.localPath))) {
-      const text = mayHaveLongNumber(chunk) ? quote(chunk.toString("latin1")) : undefined;
-      yield text === undefined ? chunk : Buffer.from(text, "latin1");
-    }
+/** Stages the whole part, or its lines within about `maxBytes`. Returns undefined if an earlier part has them all. */
+export async function stageJson(
+  layout: JsonLayout,
+  staging: Staging,
+  { text, isFirst, readFrom }: OpenRange,
+  maxBytes: number,
+): Promise<(Reader & { isComplete: boolean }) | undefined> {
+  const { file } = staging;
+  const { part } = file;
+  const shape = describeJson(text, part.file, layout.multiLine, "objects");
+  file.isMultiLine = shape !== "lines";
+  if (file.isMultiLine && !isFirst) return undefined;
+  let isComplete = true;
+  let startOffset = part.start;
+  // DuckDB rejects a byte order mark in JSON.
+  if (!staging.isInPlace || file.isMultiLine || text.isTranscoded || text.start > 0) {
+    const isWhole = part.length === part.file.size || file.isMultiLine || text.isTranscoded;
+    const range = {
+      start: part.start,
+      end: isWhole ? Number.POSITIVE_INFINITY : part.start + part.length,
+      firstLine: text.start,
+    };
+    const bytes = readLinesInRange(readFrom, range, (offset) => {
+      startOffset = offset;
+    });
+    const chunks = file.isMultiLine ? arrayLines(bytes, part.file.path, { isOneArray: shape === "array" }) : bytes;
+    file.localPath = staging.scratchPath("json");
+    isComplete = copyLines(file.localPath, chunks, maxBytes);
   }
-  writeChunks(scratchPath("quoted"), quoted());
-  file.localPath = scratchPath("json");
-  renameSync(scratchPath("quoted"), file.localPath);
+  checkJsonFields(layout, staging);
+  if (!layout.isInferred && !layout.badRecords) refuseQuotedScalars(staging);
+  const create = () => jsonReader(layout, staging);
+  const reader = layout.badRecords
+    ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create)
+    : create();
+  return { ...reader, isComplete };
 }
 
-const isJson = ({ id, sql }: SqlType) => sql === "JSON" || id === "VARIANT";
-
-/** Like `quoteLongNumbers`, but a number in a JSON column stays one. `text` has whole lines, with one character for each byte. */
-function quoteOutsideJson(text: string, row: SqlType): string {
-  /** The types of the open objects and arrays. A type is undefined if the query does not read the value. */
-  const open: (SqlType | undefined)[] = [];
-  let next: SqlType | undefined = row;
-  const partOf = (type: SqlType | undefined, key = '""') => {
-    if (type === undefined || isJson(type)) return type;
-    if (type.id !== "STRUCT") return type.children.at(-1)?.type;
-    return fieldType(type, [Buffer.from(key.slice(1, -1), "latin1").toString()]);
-  };
-  return text.replace(TOKEN, (token, string: string | undefined, colon: string | undefined) => {
-    if (token === "\n") {
-      open.length = 0;
-      next = row;
-    } else if (token === "{" || token === "[") {
-      open.push(next);
-      next = partOf(next);
-    } else if (token === "}" || token === "]") next = open.pop();
-    else if (colon !== undefined) next = partOf(open.at(-1), string);
-    else if (string === undefined) return quoteUnlessJson(token, next);
-    return token;
+/** Returns whether it has copied all lines, and not only those within about `maxBytes`. */
+function copyLines(path: string, chunks: Iterable<Uint8Array>, maxBytes: number): boolean {
+  let length = 0;
+  let lastLineEnd = 0;
+  writeChunks(path, chunks, (chunk) => {
+    const end = chunk.lastIndexOf(LINE_FEED) + 1;
+    if (end > 0) lastLineEnd = length + end;
+    length += chunk.length;
+    if (length - lastLineEnd > RECORD_BYTES_MAX) throw new RecordTooLong();
+    return lastLineEnd < maxBytes;
   });
+  if (lastLineEnd >= maxBytes) truncateSync(path, lastLineEnd);
+  return lastLineEnd < maxBytes;
 }
 
-function quoteUnlessJson(number: string, type: SqlType | undefined): string {
-  const quoted = quoteLongNumbers(number);
-  if (quoted === number || type === undefined || !isJson(type)) return quoted;
-  warnOnce(
-    "PRECISION_LOST",
-    "A JSON column has numbers with more digits than a DOUBLE holds, so they were rounded. To keep them, declare the field as a decimal",
-  );
-  return number;
+/** Returns the argument that lets DuckDB read the longest line of a file, if it needs one. */
+function lineLimit(path: string): string {
+  let longest = 0;
+  for (const lines of wholeLines(readChunks(path))) longest = Math.max(longest, lines.length);
+  return longest > USUAL_LINE_BYTES_MAX ? `, maximum_object_size = ${longest}` : "";
 }
 
-function hasLongNumber(path: string): boolean {
-  for (const chunk of wholeLines(readChunks(path))) {
-    if (mayHaveLongNumber(chunk)) return true;
+/** Files share a scan only if they are read alike, so after one file that is not plain, a task treats none as plain. */
+const checkedTasks = new WeakSet<Staging["staged"]>();
+
+/** Warns of declared fields that no record has. */
+function checkJsonFields({ isInferred }: JsonLayout, { spec, file: { localPath, part } }: Staging): void {
+  const search = new FieldSearch(part.file, isInferred ? [] : declaredFields(structType(spec.stored)), true);
+  for (const chunk of wholeLines(readChunks(localPath, SEARCH_BYTES))) {
+    search.search(chunk);
+    if (search.isDone) break;
   }
-  return false;
+  search.report();
+}
+
+function declaredFields(type: SqlType): DeclaredField[] {
+  if (type.id === "LIST") return declaredFields(childType(type));
+  return type.id === "STRUCT"
+    ? type.children.map((field) => ({ name: field.name, fields: declaredFields(field.type) }))
+    : [];
+}
+
+function jsonReader(layout: JsonLayout, staging: Staging): Reader {
+  const { stored, selected } = staging.spec;
+  const { localPath, part } = staging.file;
+  const { isInferred } = layout;
+  const used = selected.flatMap(({ column, isUnused }) => (isUnused ? [] : column.name));
+  // A scan without columns only counts rows.
+  const isPlain =
+    isInferred &&
+    selected.length > 0 &&
+    requireKnownFields(localPath, stored, used, part.file, (line) => placeOf(staging.file, line)).isPlain;
+  if (!isPlain) {
+    checkedTasks.add(staging.staged);
+    keepLongNumbers(staging, isInferred);
+  }
+  const exactIds = checkedTasks.has(staging.staged) ? [] : Object.keys(PLAIN_VALUES);
+  const { columns, ...checked } = textConversions(stored, { formats: {}, isInferred, exactIds });
+  const limit = staging.hasLongLines ? lineLimit(staging.file.localPath) : "";
+  return { options: `, format = 'newline_delimited', records = true${limit}, ${columnsArgument(columns)}`, ...checked };
 }

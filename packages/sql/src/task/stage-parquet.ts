@@ -1,6 +1,6 @@
 /** Prepares a part of a Parquet file for a scan: chooses its row groups, and copies what DuckDB cannot read in place. */
 
-import { readFileRange } from "volley/extend";
+import { readFile, readFileRange } from "volley/extend";
 import { fileList, NO_HIVE_PARTITIONING } from "../base/sql-text.js";
 import type { RangeOperand } from "../logical/nodes.js";
 import { fieldType, structType } from "../types/sql-type.js";
@@ -10,7 +10,6 @@ import { stageColumns, stageFooter } from "./parquet-file.js";
 import { writeChunks } from "./pieces.js";
 import { selectRowGroups } from "./row-groups.js";
 import { leavesOf } from "./statistics.js";
-import { readExactRange } from "./text-file.js";
 
 /** Up to this size, copying a whole Parquet file is cheaper than finding its column chunks. */
 const SMALL_FILE_BYTES = 2 ** 16;
@@ -21,7 +20,7 @@ export async function stageParquet(staging: Staging): Promise<Reader> {
   const { file, run } = part;
   const read = (start: number, length: number) => readFileRange(file, start, length);
   const isCopiedWhole = !isInPlace && (file.size <= SMALL_FILE_BYTES || file.isSequential === true);
-  if (isCopiedWhole) writeChunks(path, readExactRange({ file, start: 0, length: file.size }));
+  if (isCopiedWhole) writeChunks(path, readFile(file));
   const footerStart = isInPlace || isCopiedWhole ? undefined : await stageFooter(file, path, read);
 
   const table = spec.layout.format === "parquet" ? spec.layout.table : undefined;

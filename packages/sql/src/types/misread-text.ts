@@ -121,7 +121,12 @@ function significantDigits(text: string): string {
 function isRoundedDouble(text: string, value: string): string {
   const isShort = `strlen(${text}) <= ${DOUBLE_DIGITS} AND NOT ${containsAny(text, "e", "E")}`;
   const digits = significantDigits(text);
-  const printed = `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1, 0), 100) AS INTEGER), ${value})`;
-  const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${significantDigits(printed)}`;
+  const printed = (moreDigits: number) =>
+    significantDigits(
+      `printf('%.*e', CAST(least(greatest(strlen(${digits}) - 1 + ${moreDigits}, 0), 100) AS INTEGER), ${value})`,
+    );
+  // DuckDB rounds a final 5 to the even digit, and other programs round it up.
+  const isNoTie = `coalesce(TRY_CAST(left(${digits}, 30) AS HUGEINT) * 10 - 5 <> TRY_CAST(${printed(1)} AS HUGEINT), TRUE)`;
+  const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${printed(0)} AND ${isNoTie}`;
   return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isRounded} END`;
 }

@@ -1,3 +1,4 @@
+import { escapeControls } from "volley/internal";
 import type { Field } from "./sql-type.js";
 
 /** Returns the text of `printSchema`, which has Spark's layout. */
@@ -7,5 +8,5 @@ export function schemaTree(columns: readonly Field[]): string {
       `${indent}-- ${name}: ${(type.children.length > 0 ? type.id : type.sql).toLowerCase()}`,
       ...lines(type.children, `${indent}    |`),
     ]);
-  return ["root", ...lines(columns, " |")].join("\n");
+  return ["root", ...lines(columns, " |").map(escapeControls)].join("\n");
 }

@@ -2,6 +2,7 @@
 
 import type { DuckDBType, DuckDBTypeId } from "@duckdb/node-api";
 import { VolleyError } from "volley";
+import type { ValueFormat } from "volley/formats";
 import type { ValueType } from "volley/schema";
 import { duckdb } from "../base/duckdb.js";
 import { quoteName } from "../base/sql-text.js";
@@ -48,6 +49,17 @@ export interface TableColumn extends Field {
   readonly hasOnlySums?: boolean;
   /** Set if the column has a collation: a query without rows whose only column has the collated type. */
   readonly collatedType?: string;
+  /** Set if its type is inferred from text that is not plain. See analysis/written-columns.ts. */
+  readonly written?: Written | undefined;
+}
+
+export interface Written {
+  /** Set if the column is converted from text in this format. */
+  readonly format?: ValueFormat;
+  /** Set if it stays text. It says why its order is not known, and names the remedy. */
+  readonly doubt?: string;
+  /** Identifies the column among the files that an action reads. */
+  readonly key?: string;
 }
 
 export function scalarType(id: ScalarId, sql: string = id): SqlType {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import {
+  type EncodingOptions,
   type FileFormat,
   type RDD,
   type ReadColumnsOptions,
@@ -10,8 +11,15 @@ import {
   VolleyError,
 } from "volley";
 import { fileSystem, type InputFile } from "volley/extend";
-import { type CheckedRecords, readRecordFiles, readRecordsOrBad } from "volley/formats";
-import { canonicalEncoding, isCloudUrl, singleByteDecoder } from "volley/internal";
+import {
+  type CheckedRecords,
+  type CsvFindings,
+  NO_FINDINGS,
+  readRecordFiles,
+  readRecordsOrBad,
+  sampleRecordFiles,
+} from "volley/formats";
+import { canonicalEncoding, collectStep, isCloudUrl, singleByteDecoder } from "volley/internal";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
@@ -53,7 +61,7 @@ interface Settings {
   readonly grownFiles: FileSourceOptions["grownFiles"];
   /** Undefined for lines of text. */
   readonly format: FileFormat | undefined;
-  readonly readerOptions: ReadRecordsOptions<unknown>;
+  readonly readerOptions: ReadRecordsOptions<unknown> & EncodingOptions;
 }
 
 /** An entry of the source's log. An offset is the name of an entry. */
@@ -63,6 +71,8 @@ interface FileEntry {
   readonly offered?: readonly ReadFile[] | undefined;
   /** The `key=value` directories of each file, which depend on the path that was listed. Text files have none. */
   readonly partitionValues?: readonly InputFile["partitionValues"][];
+  /** The formats of numbers and dates that the CSV files up to this entry have shown, which later files keep. */
+  readonly findings?: CsvFindings | undefined;
   /** The files of earlier batches: the name of the previous entry, or those files if this entry compacts the log. */
   readonly earlier: string | readonly ReadFile[];
 }
@@ -86,7 +96,7 @@ const COMPACTION_INTERVAL = 20;
  * @example readStream(vc, fileSource("logs", { maxFilesPerTrigger: 10 }))
  * @see Spark's FileStreamSource
  */
-export function fileSource(path: string | URL, options?: FileSourceOptions): BuiltInSource<string>;
+export function fileSource(path: string | URL, options?: FileSourceOptions & EncodingOptions): BuiltInSource<string>;
 /**
  * Creates a source of the records of each new CSV, JSON, Parquet or Arrow file in a directory, oldest file first. The
  * rows are those of `csvFile` and its siblings. `key=value` subdirectories add fields, and the committed batches of a
@@ -112,6 +122,7 @@ export function fileSource(
       ignoreMissingFiles: undefined,
       includeHidden: undefined,
       grownFiles: undefined,
+      ...(options?.format === undefined && { encoding: undefined, invalidBytes: undefined }),
     },
   });
   const { format, maxFilesPerTrigger, ignoreMissingFiles = false, grownFiles, ...readerOptions } = options;
@@ -151,13 +162,15 @@ class FileSource extends BuiltInSource<unknown> {
   override check(context: VolleyContext): void {
     const { format, readerOptions } = this.#settings;
     if (format !== undefined) readRecordFiles(context, format, [], "fileSource", readerOptions);
+    // The options of text are checked when an RDD is created.
+    else if (readerOptions.encoding ?? readerOptions.invalidBytes) context.textFile(this.#settings.path, readerOptions);
   }
 
   override async typedRows(context: VolleyContext): Promise<RDD<unknown> | undefined> {
     const { format, readerOptions } = this.#settings;
     if (format === undefined) return undefined;
     const files = (await listDirectory(context, this.#settings, true)).filter(({ size }) => size > 0);
-    return readRecordFiles(context, format, files, "fileSource", readerOptions);
+    return readRecordFiles(context, format, files, "fileSource", { ...readerOptions, findings: NO_FINDINGS });
   }
 
   open(query: ReaderContext): SourceReader<unknown> {
@@ -175,6 +188,8 @@ class FileReader implements SourceReader<unknown> {
   /** The listing that `limitToAvailable` has fixed. */
   #frozenListing: readonly InputFile[] | undefined;
   #hasMore = false;
+  /** Those of the entry at `#position`. */
+  #findings: CsvFindings | undefined;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
   /** The files of the entry `name`, as the tasks of the last batch read them. A task fails for any other version. */
   #lastRead: { readonly name: string; readonly files: readonly ReadFile[] } | undefined;
@@ -215,7 +230,7 @@ class FileReader implements SourceReader<unknown> {
         : (start as string);
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
     const identified = (await identifyAll(files)).map((read, at) => withStart(read, unread[at]?.continues));
-    const entry = { files: identified, ...directories, earlier };
+    const entry = { files: identified, ...directories, earlier, ...(this.#findings && { findings: this.#findings }) };
     this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
     return this.#pending.name;
   }
@@ -248,29 +263,47 @@ class FileReader implements SourceReader<unknown> {
     const { format, readerOptions } = this.#settings;
     const inputs = await this.#inputsOf(end);
     if (inputs.length === 0) return context.emptyRDD();
-    const options = { ...readerOptions, minPartitions: numPartitions, readsTimesAsText: this.#query.readsTimesAsText };
-    if (format !== undefined)
+    if (format !== undefined) {
+      const options = await this.#optionsOfBatch(end, format, inputs);
       return this.#withPieces(readRecordFiles(context, format, inputs, "fileSource", options), inputs);
+    }
+    const { encoding, invalidBytes } = readerOptions;
     if (inputs.some(({ firstByte }) => firstByte !== undefined))
-      return this.#withPieces(remainingLines(context, inputs, numPartitions), inputs);
+      return this.#withPieces(remainingLines(context, inputs, numPartitions, readerOptions), inputs);
     const paths = inputs.map(({ path }) => escapeWildcards(path));
     // `textFile` lists the files itself, and must find the versions that will be logged.
-    const lines = await this.#withPieces(context.textFile(paths, numPartitions), inputs);
+    const lines = await this.#withPieces(
+      context.textFile(paths, { minPartitions: numPartitions, encoding, invalidBytes }),
+      inputs,
+    );
     return (await this.hasChanged()) ? this.read(start, end) : lines;
   }
 
   async readWithBadRecords(start: Offset, end: Offset): Promise<CheckedRecords> {
-    const { context, numPartitions } = this.#query;
-    const { format, readerOptions } = this.#settings;
+    const { context } = this.#query;
+    const { format } = this.#settings;
     const inputs = await this.#inputsOf(end);
     if (format === undefined) {
       const records = (await this.read(start, end)).map((row) => ({ row }));
       return { records: await this.#withPieces(records, inputs), withRowType: (rows) => rows };
     }
-    const options = { ...readerOptions, minPartitions: numPartitions, readsTimesAsText: this.#query.readsTimesAsText };
+    const options = await this.#optionsOfBatch(end, format, inputs);
     const checked = readRecordsOrBad(context, format, inputs, "fileSource", options);
     await this.#withPieces(checked.records, inputs);
     return checked;
+  }
+
+  /** Logs what the files of the batch add to the known formats, before any of their rows is read. */
+  async #optionsOfBatch(end: Offset, format: FileFormat, inputs: readonly InputFile[]) {
+    const { context, numPartitions: minPartitions, readsTimesAsText, signal } = this.#query;
+    const options = { ...this.#settings.readerOptions, minPartitions, readsTimesAsText };
+    if (format !== "csv" || options.schema === undefined) return options;
+    const entry = await this.#entry(end as string);
+    const call = { context, collect: <T>(rdd: RDD<T>) => collectStep(rdd, signal) };
+    const { findings } = await sampleRecordFiles(call, format, inputs, { ...options, findings: entry.findings });
+    if (!isDeepStrictEqual(findings.formats, entry.findings?.formats ?? []))
+      await this.#replaceEntry(end as string, { ...entry, findings });
+    return { ...options, findings };
   }
 
   #withPieces<T>(rows: RDD<T>, files: readonly InputFile[]): Promise<RDD<T>> {
@@ -379,7 +412,7 @@ class FileReader implements SourceReader<unknown> {
       return firstByte < file.size ? { file, continues: { contents, firstByte } } : undefined;
     if (grownFiles === undefined) {
       const reason = hasLines
-        ? "its last line was unfinished then"
+        ? "its last line was unfinished then, or it is UTF-16"
         : "a file of its format cannot be read from the middle";
       this.#query.warn(
         "STREAM_FILE_GROWN",
@@ -453,7 +486,8 @@ class FileReader implements SourceReader<unknown> {
   async #seekTo(offset: Offset): Promise<void> {
     const added: (readonly ReadFile[])[] = [];
     for (let name = offset; name !== this.#position; ) {
-      const { files, earlier } = await this.#entry(name as string);
+      const { files, earlier, findings } = await this.#entry(name as string);
+      if (name === offset) this.#findings = findings;
       added.push(files);
       if (typeof earlier !== "string") {
         this.#seen = new Map(earlier.map((file) => [file.path, file]));

@@ -1,9 +1,9 @@
 /** Continues a local file that has grown since a stream read it, such as a log. */
 
 import { open } from "node:fs/promises";
-import type { RDD, VolleyContext } from "volley";
+import type { EncodingOptions, RDD, VolleyContext } from "volley";
 import { createSource, type FileRange, type InputFile, splitFiles } from "volley/extend";
-import { hashContents, readFileLines } from "volley/internal";
+import { canonicalEncoding, hashContents, openText, readFileLines, type TextDecoding } from "volley/internal";
 import { sizeOf } from "./file-identity.js";
 
 /** As in `textFile`. */
@@ -16,10 +16,12 @@ export async function hasGrown({ path, size }: InputFile, contents: string | und
   return contents === `${oldSize} ${await hashContents({ path, size: oldSize })}`;
 }
 
-/** Returns the offset of the first line after `oldSize` bytes, or undefined if the last line before it has become longer. */
+/** Returns the offset of the first line after `oldSize` bytes, or undefined if the last line before it has become longer. A file in UTF-16 has none. */
 export async function firstNewLine(path: string, oldSize: number): Promise<number | undefined> {
   const handle = await open(path);
   try {
+    const { buffer: start } = await handle.read(Buffer.alloc(4), 0, 4, 0);
+    if (openText([start], path).isTranscoded) return undefined;
     const { buffer } = await handle.read(Buffer.alloc(3), 0, 3, oldSize - 1);
     // The line break is the last old byte, or the first new one.
     const lineBreak = /^(?:\r\n|[\r\n])|^.(?:\r\n|[\r\n])/s.exec(buffer.toString("latin1"));
@@ -34,13 +36,18 @@ export function remainingLines(
   context: VolleyContext,
   files: readonly InputFile[],
   minPartitions: number,
+  { encoding = "utf-8", invalidBytes }: EncodingOptions,
 ): RDD<string> {
   const bytes = files.reduce((sum, { size, firstByte = 0 }) => sum + size - firstByte, 0);
   const ranges = splitFiles(files, Math.min(RANGE_BYTES_MAX, bytes / minPartitions));
   const partitions = ranges.map((range) => ({ ranges: [range] }));
-  return createSource(context, partitions, linesOfPartition, { name: "fileSource" });
+  const decoding = { encoding: canonicalEncoding(encoding) as string, replacesInvalid: invalidBytes === "replace" };
+  return createSource(context, partitions, linesOfPartition.bind(undefined, decoding), { name: "fileSource" });
 }
 
-function* linesOfPartition({ ranges }: { readonly ranges: readonly FileRange[] }): Generator<string> {
-  for (const range of ranges) yield* readFileLines(range);
+function* linesOfPartition(
+  decoding: TextDecoding,
+  { ranges }: { readonly ranges: readonly FileRange[] },
+): Generator<string> {
+  for (const range of ranges) yield* readFileLines(range, decoding);
 }

@@ -13,25 +13,40 @@ export interface FileOptions {
   readonly includeHidden?: boolean | undefined;
 }
 
-/** How `textFile` reads its files. */
-export interface TextFileOptions extends FileOptions {
-  /** "utf-8" (the default), "latin1", "utf-16", or another label of `TextDecoder`, such as "shift_jis". */
+/** How the bytes of text files are decoded. */
+export interface EncodingOptions {
+  /** "latin1", "utf-16", or another label of `TextDecoder`, such as "shift_jis". The default is UTF-8, or what a byte order mark says. */
   readonly encoding?: string | undefined;
+  /** What to do with bytes that are not valid in the encoding: "fail" (the default), or "replace" them with U+FFFD. */
+  readonly invalidBytes?: "fail" | "replace" | undefined;
+}
+
+/** How `textFile` reads its files. */
+export interface TextFileOptions extends FileOptions, EncodingOptions {
   /** The string that ends a line, of any length. By default lines end at \n, \r\n or \r. */
   readonly lineSep?: string | undefined;
 }
 
-/** Validates the encoding and line separator options of `textFile`. */
-export function textFormat({ encoding: label = "utf-8", lineSep }: TextFileOptions): TextFormat {
+/** Validates the options, and returns those that differ from the default. */
+export function textFormat(options: TextFileOptions, method: string): Partial<TextFormat> {
+  const { encoding: label = "utf-8", invalidBytes = "fail", lineSep } = options;
   const encoding = typeof label === "string" ? canonicalEncoding(label) : undefined;
   if (encoding === undefined)
     throwInvalid(
-      `textFile: unknown encoding ${String(label)}; use "utf-8", "latin1", "utf-16" or a label of TextDecoder`,
+      `${method}: unknown encoding ${String(label)}; use "utf-8", "latin1", "utf-16" or a label of TextDecoder`,
     );
+  if (invalidBytes !== "fail" && invalidBytes !== "replace")
+    throwInvalid(`${method}: invalidBytes must be "fail" or "replace"`);
   if (lineSep !== undefined && (typeof lineSep !== "string" || lineSep === "" || /\p{Surrogate}/u.test(lineSep)))
-    throwInvalid("textFile: lineSep must be a string of one or more whole characters");
-  return { encoding, lineSep };
+    throwInvalid(`${method}: lineSep must be a string of one or more whole characters`);
+  return {
+    ...(encoding !== "utf-8" && { encoding }),
+    ...(lineSep !== undefined && { lineSep }),
+    ...(invalidBytes === "replace" && { replacesInvalid: true }),
+  };
 }
+
+export const ENCODING_RULES = { encoding: undefined, invalidBytes: undefined };
 
 /** Normalizes `paths` to a list of strings. */
 export function pathList(paths: Paths, method: string): readonly string[] {

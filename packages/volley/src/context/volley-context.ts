@@ -64,7 +64,15 @@ import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { Resource } from "@volley/engine/runtime/slot/resource.js";
 import type { Table } from "apache-arrow";
 import { cancelOnReplInterrupt } from "./repl-interrupt.js";
-import { type FileOptions, type Paths, pathList, type TextFileOptions, textFormat } from "./source-arguments.js";
+import {
+  ENCODING_RULES,
+  type EncodingOptions,
+  type FileOptions,
+  type Paths,
+  pathList,
+  type TextFileOptions,
+  textFormat,
+} from "./source-arguments.js";
 import { type ContextParts, startContext } from "./start-context.js";
 
 /** A record must fit in one contiguous buffer. */
@@ -263,7 +271,7 @@ export class VolleyContext {
    * Returns the lines of text files. `paths` is a path, a glob (`* ? [ab] {a,b}`, and `**` for any depth), a directory, or
    * a list of these. Files are read in the order of their names and split into at least about `minPartitions`
    * partitions. Compressed files (.gz, .bz2, .deflate, .br, .zst) are not split, and empty files have no partition.
-   * The second argument is `minPartitions` or `{ minPartitions, encoding, lineSep }`; see docs/guide/files.md.
+   * The second argument is `minPartitions` or `{ minPartitions, encoding, invalidBytes, lineSep }`; see docs/guide/files.md.
    *
    * @example vc.textFile(["logs/2026-*.gz", "logs/today.log"])
    * @example vc.textFile("logs/today.log", { encoding: "latin1", lineSep: "\n\n" })
@@ -272,11 +280,13 @@ export class VolleyContext {
    */
   textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
     const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
-    const params = this.#fileParams(paths, given, "textFile", { encoding: undefined, lineSep: undefined });
-    const format = textFormat(given);
-    const isDefault = format.encoding === "utf-8" && format.lineSep === undefined;
+    const params = this.#fileParams(paths, given, "textFile", { ...ENCODING_RULES, lineSep: undefined });
+    const format = textFormat(given, "textFile");
+    const isDefault = Object.keys(format).length === 0;
     return this.#source("textFile", (make) =>
-      isDefault ? textFile(make, params) : delimitedTextFile(make, { ...params, ...format }),
+      isDefault
+        ? textFile(make, params)
+        : delimitedTextFile(make, { ...params, encoding: "utf-8", lineSep: undefined, ...format }),
     );
   }
 
@@ -410,9 +420,13 @@ export class VolleyContext {
    * @example vc.wholeTextFiles("pages/").mapValues((html) => html.length)
    * @see Spark's SparkContext.wholeTextFiles
    */
-  wholeTextFiles(paths: Paths, options: number | FileOptions = {}): RDD<[path: string, text: string]> {
-    const params = this.#fileParams(paths, options, "wholeTextFiles");
-    return this.#source("wholeTextFiles", (make) => wholeTextFiles(make, params));
+  wholeTextFiles(
+    paths: Paths,
+    options: number | (FileOptions & EncodingOptions) = {},
+  ): RDD<[path: string, text: string]> {
+    const params = this.#fileParams(paths, options, "wholeTextFiles", ENCODING_RULES);
+    const format = textFormat(Object(options), "wholeTextFiles");
+    return this.#source("wholeTextFiles", (make) => wholeTextFiles(make, { ...params, ...format }));
   }
 
   /**

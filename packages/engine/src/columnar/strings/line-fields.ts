@@ -20,19 +20,11 @@ export class LineFields {
   /** All of `bytes` decoded as Latin-1, created when the first string is requested. */
   text: string | undefined;
   isAscii = true;
-  /** Whether the bytes are valid UTF-8. Computed lazily. */
-  isValidUtf8: boolean | undefined;
   count = 0;
   /** The end offset of each field, at its separator or at the end of the line. The previous entry marks its start. */
   ends = new Int32Array(LINES_MAX * 8);
   /** The index in `ends` of each line's first field, plus one entry past the last line. */
   readonly firsts = new Int32Array(LINES_MAX + 4);
-
-  readonly #isUtf8: (bytes: Uint8Array) => boolean;
-
-  constructor(isUtf8: (bytes: Uint8Array) => boolean) {
-    this.#isUtf8 = isUtf8;
-  }
 
   /** The whole line. */
   line(index: number): string {
@@ -49,8 +41,7 @@ export class LineFields {
   /** Appends a field to a string column. */
   copy(index: number, field: number, into: StringColumnBuilder): void {
     const end = this.firsts[index]! + field;
-    if (end < this.firsts[index + 1]! && (this.isAscii || this.#isValidUtf8()))
-      into.add(this.view, this.ends[end - 1]! + 1, this.ends[end]!);
+    if (end < this.firsts[index + 1]!) into.add(this.view, this.ends[end - 1]! + 1, this.ends[end]!);
     else into.addValue(this.at(index, field));
   }
 
@@ -75,12 +66,6 @@ export class LineFields {
     if (end >= this.firsts[index + 1]!) return false;
     const start = this.ends[end - 1]! + 1;
     return bytesEqualString(this.bytes, start, this.ends[end]!, value) ?? this.at(index, field) === value;
-  }
-
-  /** Whether the bytes are valid UTF-8. */
-  #isValidUtf8(): boolean {
-    this.isValidUtf8 ??= this.#isUtf8(this.bytes.subarray(0, this.end));
-    return this.isValidUtf8;
   }
 
   #startOf(index: number): number {

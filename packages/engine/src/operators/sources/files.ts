@@ -10,6 +10,8 @@ import { type ListOptions, type MinPartitions, withDefaultSplits } from "../../c
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
+import type { TextDecoding } from "../../runtime/text/open-text.js";
+import { DELIMITED_TEXT, decodingCode } from "./text-file.js";
 
 interface FilesParams {
   readonly paths: readonly string[];
@@ -45,21 +47,25 @@ function emitRowLoop<P>(e: OperatorEmitter<P>, rows: string, next: EmitNext): vo
 }
 
 type DelimitedTextParams = FilesParams & TextFormat;
+type DecodedParams = FilesParams & Partial<TextDecoding>;
 
 /** A separate operator from textFile, so that the optimizations that scan UTF-8 bytes never apply to it. */
 const delimitedTextOperator = defineOperator<DelimitedTextParams>({
   ...filesSource<DelimitedTextParams>({}),
-  kind: "delimitedTextFile",
+  kind: DELIMITED_TEXT,
   label: "HadoopRDD",
   bindings: ({ encoding, lineSep }) => [encoding, lineSep],
-  emit: (e, next) => emitRowLoop(e, `t.files.delimitedText(${e.taskInput()}, ${e.binding(0)}, ${e.binding(1)})`, next),
+  emit(e, next) {
+    const format = [e.binding(0), e.binding(1), e.params.replacesInvalid === true];
+    emitRowLoop(e, `t.files.delimitedText(${e.taskInput()}, ${format.join(", ")})`, next);
+  },
 });
 
-const wholeTextFilesOperator = defineOperator<FilesParams>({
-  ...filesSource<FilesParams>({ combineSmall: true }),
+const wholeTextFilesOperator = defineOperator<DecodedParams>({
+  ...filesSource<DecodedParams>({ combineSmall: true }),
   kind: "wholeTextFiles",
   label: "WholeTextFileRDD",
-  emit: (e, next) => emitRowLoop(e, `t.files.wholeTexts(${e.taskInput()})`, next),
+  emit: (e, next) => emitRowLoop(e, `t.files.wholeTexts(${e.taskInput()}, ${decodingCode(e.params)})`, next),
 });
 
 const binaryFilesOperator = defineOperator<FilesParams>({
@@ -124,7 +130,7 @@ export function delimitedTextFile(make: NodeFactory, params: DelimitedTextParams
 }
 
 /** `[path, text]` of each file. */
-export function wholeTextFiles(make: NodeFactory, params: FilesParams): RddNode {
+export function wholeTextFiles(make: NodeFactory, params: DecodedParams): RddNode {
   return make(wholeTextFilesOperator.kind, [], params);
 }
 

@@ -4,6 +4,8 @@ import { defineOperator } from "../../compiler/operator-registry.js";
 import { type MinPartitions, withDefaultSplits } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { FileSplit } from "../../runtime/task/task-io.js";
+import type { TextFormat } from "../../runtime/text/delimited-text.js";
+import { singleByteDecoder } from "../../runtime/text/text-encodings.js";
 
 export interface TextFileParams {
   readonly paths: readonly string[];
@@ -41,10 +43,19 @@ const textFileOperator = defineOperator<TextFileParams, SourceOperator<TextFileP
   emit: (e) => e.scanLines(),
 });
 
-const positionedLinesOperator = defineOperator<TextFileParams, SourceOperator<TextFileParams>>({
+export const DELIMITED_TEXT = "delimitedTextFile";
+
+type DecodedParams = TextFileParams & Partial<TextFormat>;
+
+/** Returns the arguments `encoding` and `replacesInvalid` as code. */
+export function decodingCode({ encoding = "utf-8", replacesInvalid = false }: Partial<TextFormat>): string {
+  return `${JSON.stringify(encoding)}, ${replacesInvalid}`;
+}
+
+const positionedLinesOperator = defineOperator<DecodedParams, SourceOperator<DecodedParams>>({
   ...COMMON,
   kind: "positionedLines",
-  emit: (e, next) => e.iterate(`t.files.positionedLines(${e.taskInput()})`, next),
+  emit: (e, next) => e.iterate(`t.files.positionedLines(${e.taskInput()}, ${decodingCode(e.params)})`, next),
 });
 
 /** The lines of text files, in the order of the files' names. */
@@ -52,7 +63,10 @@ export function textFile(make: NodeFactory, params: TextFileParams): RddNode {
   return make(textFileOperator.kind, [], params);
 }
 
-/** The lines of a `textFile` node as `[{ path, offset }, line]`. Returns undefined for any other node. */
+/** The lines of a `textFile` node as `[{ path, offset }, line]`. Returns undefined for any other node, and for lines whose bytes cannot be counted. */
 export function positionedLines(make: NodeFactory, lines: RddNode): RddNode | undefined {
-  return lines.kind === textFileOperator.kind ? make(positionedLinesOperator.kind, [], lines.params) : undefined;
+  if (lines.kind !== textFileOperator.kind && lines.kind !== DELIMITED_TEXT) return undefined;
+  const { encoding = "utf-8", lineSep } = lines.params as DecodedParams;
+  const isCountable = lineSep === undefined && (encoding === "utf-8" || singleByteDecoder(encoding) !== undefined);
+  return isCountable ? make(positionedLinesOperator.kind, [], lines.params) : undefined;
 }

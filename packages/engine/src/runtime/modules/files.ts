@@ -32,8 +32,8 @@ export class TaskFiles {
   }
 
   /** Reads the lines of text splits, each with its file and byte offset. */
-  positionedLines(input: TaskInput): Iterable<unknown> {
-    return readPositionedLines(this.#io, splitsOf(input));
+  positionedLines(input: TaskInput, encoding = "utf-8", replacesInvalid = false): Iterable<unknown> {
+    return readPositionedLines(this.#io, splitsOf(input), { encoding, replacesInvalid });
   }
 
   /** Reads lines and splits them into words, which are returned as UTF-8 views. */
@@ -46,16 +46,21 @@ export class TaskFiles {
     return scanFields(this.#io, splitsOf(input), separator);
   }
 
-  delimitedText(input: TaskInput, encoding: string, lineSep: string | undefined): Iterable<string> {
-    return readDelimitedText(this.#io, splitsOf(input), { encoding, lineSep });
+  delimitedText(
+    input: TaskInput,
+    encoding: string,
+    lineSep: string | undefined,
+    replacesInvalid = false,
+  ): Iterable<string> {
+    return readDelimitedText(this.#io, splitsOf(input), { encoding, lineSep, replacesInvalid });
   }
 
   wholeFiles(input: TaskInput): Iterable<unknown> {
     return wholeFiles(this.#io, splitsOf(input));
   }
 
-  wholeTexts(input: TaskInput): Iterable<unknown> {
-    return wholeTexts(this.#io, splitsOf(input));
+  wholeTexts(input: TaskInput, encoding = "utf-8", replacesInvalid = false): Iterable<unknown> {
+    return wholeTexts(this.#io, splitsOf(input), { encoding, replacesInvalid });
   }
 
   fixedRecords(input: TaskInput, length: number): Iterable<unknown> {

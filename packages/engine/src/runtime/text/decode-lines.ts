@@ -1,21 +1,12 @@
-/** Decodes complete lines of UTF-8 bytes to strings. */
+/** Decodes complete lines of bytes to strings, from UTF-8 or a single-byte encoding. */
 
-import { requireText } from "./file-signatures.js";
+import type { TextDecoding } from "./open-text.js";
+import { singleByteDecoder } from "./text-encodings.js";
 
-/**
- * Decodes the lines in `bytes`, which must start at the beginning of a line and end at the end of a line or of the
- * file. `start` is the file offset, used to detect the byte order mark. As in Spark, invalid UTF-8 becomes U+FFFD, so
- * that one character in another encoding in a log does not fail the job.
- */
-export function decodeLines(bytes: Uint8Array, path: string, start: number): string[] {
-  return linesOf(decodeText(stripByteOrderMark(bytes, path, start)));
-}
-
-/** Strips the byte order mark, if there is one, from bytes at the start of a file. */
-export function stripByteOrderMark(bytes: Uint8Array, path: string, start: number): Uint8Array {
-  if (start !== 0) return bytes;
-  requireText(bytes, path);
-  return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? bytes.subarray(3) : bytes;
+/** Returns a function that decodes bytes which start at the beginning of a line, and end at the end of a line or of the file. */
+export function linesDecoder({ encoding }: TextDecoding): (bytes: Uint8Array) => string[] {
+  const decode = singleByteDecoder(encoding) ?? decodeText;
+  return (bytes) => linesOf(decode(bytes));
 }
 
 export function linesOf(text: string): string[] {

@@ -11,12 +11,11 @@ import { VolleyError } from "../../lib/errors.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { currentScan } from "../task/task-progress.js";
-import { encodingOfMark, requireText } from "./file-signatures.js";
-import { chunkDecoder, codeUnitBytes, searchableBytes } from "./text-encodings.js";
+import { decodeFile, decodeFrom, type TextDecoding } from "./open-text.js";
+import { codeUnitBytes, searchableBytes } from "./text-encodings.js";
+import { encodingOfFile } from "./text-lines.js";
 
-export interface TextFormat {
-  /** A result of `canonicalEncoding`. */
-  readonly encoding: string;
+export interface TextFormat extends TextDecoding {
   /** When undefined, lines end at \n, \r\n or \r. */
   readonly lineSep: string | undefined;
 }
@@ -29,10 +28,7 @@ const LINE_CHARACTERS_MAX = 0x1fffffe8;
 export function* readDelimitedText(io: TaskIo, splits: readonly FileSplit[], format: TextFormat): Generator<string> {
   const scan = currentScan();
   for (const split of scan.parts(splits, ({ length }) => length)) {
-    const encoding = format.encoding === "utf-16" ? utf16ByteOrder(io, split) : format.encoding;
-    const [start, end] = lineRange(io, split, { ...format, encoding });
-    if (start >= end) continue;
-    for (const lines of splitLines(decodeRange(io, split, start, end, encoding), format.lineSep, split.path)) {
+    for (const lines of splitLines(textOfSplit(io, split, format), format.lineSep, split.path)) {
       io.metrics.rowsRead += lines.length;
       scan.startBatch(lines.length);
       yield* lines;
@@ -40,18 +36,18 @@ export function* readDelimitedText(io: TaskIo, splits: readonly FileSplit[], for
   }
 }
 
-/** Little-endian unless the byte order mark says otherwise, as in `TextDecoder`. */
-function utf16ByteOrder(io: TaskIo, split: FileSplit): string {
-  const head: number[] = [];
-  for (const chunk of io.readFile({ ...split, start: 0, chunkBytes: SEARCH_CHUNK_BYTES })) {
-    if (head.push(...chunk.subarray(0, 2)) >= 2) break;
-  }
-  return encodingOfMark(Uint8Array.from(head)) === "utf-16be" ? "utf-16be" : "utf-16le";
+function textOfSplit(io: TaskIo, split: FileSplit, stated: TextFormat): Iterable<string> {
+  const { path, codec, length, fileLength } = split;
+  if (codec !== undefined) return decodeFile(countedChunks(io, split), path, stated);
+  if (length === fileLength) return decodeFile(readRange(io, split, 0, length), path, stated);
+  const format = { ...stated, encoding: encodingOfFile(io, split, stated.encoding) };
+  const [start, end] = lineRange(io, split, format);
+  if (start >= end) return [];
+  return (start === 0 ? decodeFile : decodeFrom)(readRange(io, split, start, end), path, format);
 }
 
 /** The bytes that hold the split's lines, as [start, end). */
 function lineRange(io: TaskIo, split: FileSplit, { encoding, lineSep }: TextFormat): [number, number] {
-  if (split.codec !== undefined) return [0, Number.POSITIVE_INFINITY];
   const { start, length, fileLength } = split;
   const separator = searchableBytes(lineSep ?? "\n", encoding);
   // Without boundaries, the first split reads the whole file.
@@ -98,28 +94,21 @@ function findBoundary(
   return undefined;
 }
 
-function* decodeRange(io: TaskIo, split: FileSplit, start: number, end: number, encoding: string): Generator<string> {
+function* readRange(io: TaskIo, split: FileSplit, start: number, end: number): Generator<Uint8Array> {
   const { path } = split;
-  const decode = chunkDecoder(encoding);
   let position = start;
-  let mayHaveMark = start === 0;
-  for (const chunk of countedChunks(io, { ...split, start, length: Math.min(end, split.fileLength) - start })) {
-    if (position === 0) requireText(chunk, path, encoding);
-    const bytes = chunk.subarray(0, Math.min(chunk.length, end - position));
-    position += bytes.length;
-    const text = decode(bytes);
-    yield mayHaveMark && text.startsWith("\ufeff") ? text.slice(1) : text;
-    if (text !== "") mayHaveMark = false;
-    if (position >= end) break;
+  for (const chunk of countedChunks(io, { ...split, start, length: end - start })) {
+    yield chunk.subarray(0, end - position);
+    position += chunk.length;
+    if (position >= end) return;
   }
-  if (split.codec === undefined && position < end) {
+  if (position < end) {
     throw new VolleyError(
       "FILE_UNREADABLE",
       `${path} changed while it was read: it ends at byte ${position} and had ${split.fileLength} bytes when it was listed`,
       { details: { path } },
     );
   }
-  yield decode();
 }
 
 /** Yields the lines that end in each piece of text. Each character is searched once, however long its line is. */

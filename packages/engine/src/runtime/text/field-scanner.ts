@@ -3,7 +3,6 @@
 import { LINES_MAX, LineFields } from "../../columnar/strings/line-fields.js";
 import { WORD_BYTES } from "../../columnar/strings/string-column-builder.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
-import { stripByteOrderMark } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 
 const LF = 10;
@@ -14,10 +13,9 @@ const CR = 13;
  * must be one ASCII character.
  */
 export function* scanFields(io: TaskIo, splits: readonly FileSplit[], separator: string): Generator<LineFields> {
-  const isUtf8 = (bytes: Uint8Array) => io.isUtf8(bytes);
-  const fields = new LineFields(isUtf8);
+  const fields = new LineFields();
   const scanner = new FieldScanner(separator);
-  for (const bytes of readWholeLines(io, splits, stripByteOrderMark)) {
+  for (const bytes of readWholeLines(io, splits, (lines) => lines)) {
     scanner.begin(bytes, fields);
     while (scanner.next(fields)) {
       io.metrics.rowsRead += fields.count;
@@ -55,7 +53,6 @@ class FieldScanner {
     this.#at = 0;
     fields.end = this.#end;
     fields.text = undefined;
-    fields.isValidUtf8 = undefined;
   }
 
   /** Fills `fields` with the next lines. Returns false if there are none left. */

@@ -34,44 +34,20 @@ const SIGNATURES: readonly Signature[] = [
 /** Too short to rule out text in other encodings, but not valid as UTF-8 text. */
 const ZLIB: Signature = { format: "zlib", hex: /^78(01|9c|da[^89ab])/, extension: ".deflate" };
 /** The tar signature is the furthest from the start. */
-const SIGNATURE_BYTES = 265;
+export const SIGNATURE_BYTES = 265;
 
-const BYTE_ORDER_MARKS: Readonly<Record<string, string>> = {
-  "utf-8": "efbbbf",
-  "utf-16le": "fffe",
-  "utf-16be": "feff",
-};
-
-/**
- * Checks the start of a file's (decompressed) content. Throws FILE_UNSUPPORTED for a known binary format, and
- * FILE_NOT_TEXT for a byte order mark that contradicts `encoding`.
- */
-export function requireText(firstBytes: Uint8Array, path: string, encoding = "utf-8"): void {
+/** Checks the start of a file's (decompressed) content. Throws FILE_UNSUPPORTED for a known binary format. */
+export function requireText(firstBytes: Uint8Array, path: string, encoding: string): void {
   const hex = Buffer.from(firstBytes.subarray(0, SIGNATURE_BYTES)).toString("hex");
   const found = (encoding === "utf-8" ? [...SIGNATURES, ZLIB] : SIGNATURES).find((each) => each.hex.test(hex));
-  if (found !== undefined) {
-    const advice =
-      found.extension === undefined
-        ? "extract or convert it first"
-        : `a file is decompressed (once) only if its name ends in ${found.extension}; rename or decompress it`;
-    throw new VolleyError(
-      "FILE_UNSUPPORTED",
-      `${path} contains ${found.format} data, which cannot be read as text: ${advice}, or read it with binaryFiles`,
-      { details: { path } },
-    );
-  }
-  const marked = encodingOfMark(firstBytes);
-  if (marked === undefined || marked === encoding) return;
+  if (found === undefined) return;
+  const advice =
+    found.extension === undefined
+      ? "extract or convert it first"
+      : `a file is decompressed (once) only if its name ends in ${found.extension}; rename or decompress it`;
   throw new VolleyError(
-    "FILE_NOT_TEXT",
-    `${path} is ${marked.toUpperCase()}, not ${encoding.toUpperCase()}: read it with ` +
-      `the option { encoding: "${marked}" }, or decode the bytes that binaryFiles returns`,
+    "FILE_UNSUPPORTED",
+    `${path} contains ${found.format} data, which cannot be read as text: ${advice}, or read it with binaryFiles`,
     { details: { path } },
   );
-}
-
-/** Returns the encoding that the byte order mark announces, if the bytes begin with one. */
-export function encodingOfMark(firstBytes: Uint8Array): string | undefined {
-  const hex = Buffer.from(firstBytes.subarray(0, 3)).toString("hex");
-  return Object.entries(BYTE_ORDER_MARKS).find(([, mark]) => hex.startsWith(mark))?.[0];
 }

@@ -2,7 +2,7 @@
 
 import { PADDING_BYTES, StringViews } from "../../columnar/strings/string-views.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
-import { decodeText, isAscii, linesOf, stripByteOrderMark } from "./decode-lines.js";
+import { decodeText, isAscii, linesOf } from "./decode-lines.js";
 import { readWholeLines } from "./text-lines.js";
 import { Separators, WordScanner } from "./word-scanner.js";
 import type { WordSplit } from "./word-split.js";
@@ -14,10 +14,10 @@ const CR = 13;
 export function* readWords(io: TaskIo, splits: readonly FileSplit[], split: WordSplit): Generator<StringViews> {
   const separators = new Separators(split);
   const words = new StringViews();
-  for (const chunk of readWholeLines(io, splits, stripByteOrderMark)) {
+  for (const chunk of readWholeLines(io, splits, (bytes) => bytes)) {
     if (chunk.byteLength === 0) continue;
     words.isAscii = isAscii(chunk);
-    const isScannable = split.transforms.length === 0 && !chunk.includes(CR) && (words.isAscii || io.isUtf8(chunk));
+    const isScannable = split.transforms.length === 0 && !chunk.includes(CR);
     const length = load(words, isScannable ? chunk : normalize(chunk, split));
     const scanner = new WordScanner(words.bytes, length, separators);
     while (scanner.next(words)) yield words;
@@ -25,7 +25,7 @@ export function* readWords(io: TaskIo, splits: readonly FileSplit[], split: Word
   }
 }
 
-/** Returns the lines as valid UTF-8, each transformed and terminated by a line feed. */
+/** Returns the lines, each transformed and terminated by a line feed. */
 function normalize(chunk: Uint8Array, { transforms }: WordSplit): Uint8Array {
   let text = decodeText(chunk).replace(/\r\n?/g, "\n");
   if (!text.endsWith("\n")) text += "\n";

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FileSplit, TaskIo, TaskMetrics } from "../task/task-io.js";
@@ -20,12 +21,13 @@ function ioOf(bytes: Uint8Array, chunks: readonly number[], touched: (bytes: num
       // Each chunk has its own buffer, as on a real host.
       const chunk = bytes.slice(at, at + chunks[turn % chunks.length]!);
       at += chunk.byteLength;
-      touched(chunk.byteLength);
+      // Every split also reads the first bytes, for the encoding.
+      if (start > 0) touched(chunk.byteLength);
       yield chunk;
     }
   }
   const metrics = { rowsRead: 0, bytesRead: 0 } as TaskMetrics;
-  return { readFile, metrics, checkCancelled: () => {} } as unknown as TaskIo;
+  return { readFile, metrics, isUtf8, checkCancelled: () => {} } as unknown as TaskIo;
 }
 
 function splitsOf(fileLength: number, cuts: readonly number[]): FileSplit[] {
@@ -113,9 +115,9 @@ describe("any text, cut into any splits, read in any chunks", () => {
     fc.assert(
       fc.property(fileContents, readings, (text, { chunks, cuts }) => {
         const bytes = utf8(text);
-        expect([...readPositionedLines(ioOf(bytes, chunks), splitsOf(bytes.byteLength, cuts))]).toEqual(
-          oracle(text).map(({ line, start }) => [{ path: PATH, offset: start }, line]),
-        );
+        expect([
+          ...readPositionedLines(ioOf(bytes, chunks), splitsOf(bytes.byteLength, cuts), { encoding: "utf-8" }),
+        ]).toEqual(oracle(text).map(({ line, start }) => [{ path: PATH, offset: start }, line]));
       }),
       { seed: 8, numRuns: 2000 },
     );
@@ -260,13 +262,17 @@ describe("invalid UTF-8 bytes", () => {
     ["a character cut off at the end", [0x61, 0x0a, 0xe6, 0x97], ["a", "\ufffd"]],
     ["a character cut by an end of line", [0xe6, 0x97, 0x0a, 0xa5], ["\ufffd", "\ufffd"]],
     ["an overlong slash", [0x61, 0x0a, 0x62, 0x0a, 0xc0, 0xaf], ["a", "b", "\ufffd\ufffd"]],
-  ])("become replacement characters: %s", (_, values, expected) => {
-    for (const chunks of [[1], [2], [100]])
-      expect(lines(Uint8Array.from(values), { chunks, cuts: [] })).toEqual(expected);
+  ])("are refused, or become replacement characters: %s", (_, values, expected) => {
+    const bytes = Uint8Array.from(values);
+    const replacing = { encoding: "utf-8", replacesInvalid: true };
+    for (const chunks of [[1], [2], [100]]) {
+      expect(() => lines(bytes, { chunks, cuts: [] })).toThrow("not valid UTF-8");
+      expect([...readLines(ioOf(bytes, chunks), splitsOf(bytes.length, []), replacing)].flat()).toEqual(expected);
+    }
   });
 
-  it("UTF-16 is named in the error", () => {
-    expect(() => lines(Uint8Array.from([0xff, 0xfe, 0x61, 0, 0x0a, 0]), { chunks: [9], cuts: [] })).toThrow("UTF-16");
+  it("that mark UTF-16 decide the encoding", () => {
+    expect(lines(Uint8Array.from([0xff, 0xfe, 0x61, 0, 0x0a, 0]), { chunks: [9], cuts: [2] })).toEqual(["a"]);
   });
 
   it("a file that was truncated after it was listed is an error", () => {

@@ -2,8 +2,8 @@
  * Splits the bytes of text files into lines. A split owns the lines that begin at offsets in (start, start + length],
  * and a file's first split also owns the line at offset 0, so neighbouring splits agree without coordination. This is
  * the rule of Hadoop's LineRecordReader: every split but the first skips through its first line terminator, so a line
- * that begins exactly on a boundary belongs to the earlier split. Lines end at \n, \r\n or a lone \r. A byte order mark
- * at the start of a file is dropped.
+ * that begins exactly on a boundary belongs to the earlier split. Lines end at \n, \r\n or a lone \r. The first split reads
+ * all of a file in UTF-16.
  *
  * Invariants to preserve: each byte is examined a bounded number of times, regardless of line length and chunk
  * boundaries; a split that falls inside a long line stops at its own end; and no multibyte character is decoded in
@@ -11,10 +11,14 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { showValue } from "../../lib/text/show-value.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { currentScan } from "../task/task-progress.js";
-import { decodeLines } from "./decode-lines.js";
+import { ChunkHead } from "./chunk-head.js";
+import { linesDecoder } from "./decode-lines.js";
+import { SIGNATURE_BYTES } from "./file-signatures.js";
+import { findEncoding, invalidText, openText, type TextDecoding } from "./open-text.js";
 
 const LF = 10;
 const CR = 13;
@@ -23,27 +27,66 @@ const EMPTY_BYTES = new Uint8Array(0);
 /** V8's maximum string length. A line with more bytes is rejected before memory is allocated for it. */
 const LINE_BYTES_MAX = 0x1fffffe8;
 
-/** Decodes bytes that contain whole lines of a file. `start` is their offset in the file. */
-export type DecodeLines<T> = (bytes: Uint8Array, path: string, start: number) => T;
+const STRICT_UTF_8: TextDecoding = { encoding: "utf-8", replacesInvalid: false };
 
-/** Reads the lines of splits, yielding one or two arrays per chunk read. */
-export function* readLines(io: TaskIo, splits: readonly FileSplit[]): Generator<readonly string[]> {
-  for (const lines of readWholeLines(io, splits, decodeLines)) {
+/** Where some whole lines are. */
+export interface LinesPlace {
+  readonly path: string;
+  /** The offset of their first byte in the file. */
+  readonly start: number;
+  /** Whether they begin with the file's first line, which may follow a byte order mark. */
+  readonly isFirst: boolean;
+}
+
+export type DecodeLines<T> = (bytes: Uint8Array, place: LinesPlace) => T;
+
+/** Reads the lines of splits, yielding one or two arrays per chunk read. The encoding is UTF-8, or has single bytes. */
+export function* readLines(
+  io: TaskIo,
+  splits: readonly FileSplit[],
+  decoding = STRICT_UTF_8,
+): Generator<readonly string[]> {
+  for (const lines of readWholeLines(io, splits, linesDecoder(decoding), decoding)) {
     io.metrics.rowsRead += lines.length;
     yield lines;
   }
 }
 
-/** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. */
-export function* readWholeLines<T>(io: TaskIo, splits: readonly FileSplit[], decode: DecodeLines<T>): Generator<T> {
+/** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. By default, they are valid UTF-8. */
+export function* readWholeLines<T>(
+  io: TaskIo,
+  splits: readonly FileSplit[],
+  decode: DecodeLines<T>,
+  decoding = STRICT_UTF_8,
+): Generator<T> {
   const scan = currentScan();
+  const isChecked = decoding.encoding === "utf-8" && decoding.replacesInvalid !== true;
   for (const split of scan.parts(splits, ({ length }) => length)) {
-    const decodeAndAdvance: DecodeLines<T> = (bytes, path, start) => {
-      scan.reach(((start + bytes.length - split.start) * scan.storedPerByte) / split.length);
-      return decode(bytes, path, start);
+    const decodeAndAdvance: DecodeLines<T> = (bytes, place) => {
+      scan.reach(((place.start + bytes.length - split.start) * scan.storedPerByte) / split.length);
+      if (isChecked && !io.isUtf8(bytes)) throw invalidLine(bytes, place);
+      return decode(bytes, place);
     };
-    yield* new SplitReader(io, split, decodeAndAdvance).read();
+    yield* new SplitReader(io, split, decodeAndAdvance).read(decoding);
   }
+}
+
+/** Returns the encoding of a file, for a split that does not read its start. */
+export function encodingOfFile(io: TaskIo, split: FileSplit, stated: string): string {
+  const length = Math.min(SIGNATURE_BYTES, split.fileLength);
+  const head = new ChunkHead(io.readFile({ ...split, start: 0, length, chunkBytes: SIGNATURE_BYTES }));
+  const { encoding } = findEncoding(head, split.path, stated);
+  head.close();
+  return encoding;
+}
+
+function invalidLine(bytes: Uint8Array, { path, start }: LinesPlace): VolleyError {
+  const text = Buffer.from(bytes).toString();
+  const invalid = text.indexOf("\ufffd");
+  const from = Math.max(text.lastIndexOf("\n", invalid) + 1, invalid - 30);
+  const [line] = text.slice(from, invalid + 30).split(/[\r\n]/);
+  const place = `, byte ${start + Buffer.byteLength(text.slice(0, invalid))}: ${showValue(line)}`;
+  return invalidText(path, STRICT_UTF_8, { place });
 }
 
 class SplitReader<T> {
@@ -51,7 +94,9 @@ class SplitReader<T> {
   readonly #decodeLines: DecodeLines<T>;
   readonly #split: FileSplit;
   /** Lines that begin at or after this offset are not part of this split. Infinity for unsplittable files. */
-  readonly #end: number;
+  #end: number;
+  /** The offset of the file's first line. */
+  #firstLineStart = 0;
   /** The pieces of an unfinished line, and the file offset at which it begins. */
   #pending: Uint8Array[] = [];
   #pendingBytes = 0;
@@ -70,10 +115,23 @@ class SplitReader<T> {
     this.#seeking = !isWhole && split.start > 0;
   }
 
-  *read(): Generator<T> {
-    const from = this.#seeking ? this.#split.start : 0;
+  *read(decoding: TextDecoding): Generator<T> {
+    const io = this.#io;
+    const split = this.#split;
+    if (this.#seeking) {
+      if (encodingOfFile(io, split, decoding.encoding).startsWith("utf-16")) return;
+      return yield* this.#readFrom(split.start, countedChunks(io, split));
+    }
+    const text = openText(countedChunks(io, { ...split, start: 0 }), split.path, decoding);
+    this.#firstLineStart = text.start;
+    // The first line belongs to the first split, however short that is.
+    this.#end = text.isTranscoded ? Number.POSITIVE_INFINITY : Math.max(this.#end, text.start + 1);
+    yield* this.#readFrom(text.start, text.bytes.chunks(text.start));
+  }
+
+  *#readFrom(from: number, chunks: Iterable<Uint8Array>): Generator<T> {
     let position = from;
-    for (const chunk of countedChunks(this.#io, { ...this.#split, start: from })) {
+    for (const chunk of chunks) {
       yield* this.#chunk(chunk, position);
       position += chunk.byteLength;
       // Lines that begin from here on belong to the next split, but an unfinished line is read to its end.
@@ -148,17 +206,18 @@ class SplitReader<T> {
 
   /** Decodes the buffered bytes followed by `ending`. */
   #decode(ending: Uint8Array): T {
-    if (this.#pendingBytes === 0) return this.#decodeLines(ending, this.#split.path, this.#lineStart);
+    const place = { path: this.#split.path, start: this.#lineStart, isFirst: this.#lineStart === this.#firstLineStart };
+    if (this.#pendingBytes === 0) return this.#decodeLines(ending, place);
     this.#buffer(ending, 0);
     const bytes = concatBytes(this.#pending, this.#pendingBytes);
     this.#pending = [];
     this.#pendingBytes = 0;
-    return this.#decodeLines(bytes, this.#split.path, this.#lineStart);
+    return this.#decodeLines(bytes, place);
   }
 
   /** Without this check, a file that was truncated after it was listed would silently produce incomplete results. */
   #rejectTruncatedFile(position: number): void {
-    if (this.#split.codec !== undefined || position >= this.#end) return;
+    if (this.#end === Number.POSITIVE_INFINITY || position >= Math.min(this.#end, this.#split.fileLength)) return;
     throw new VolleyError(
       "FILE_UNREADABLE",
       `${this.#split.path} changed while it was read: it ends at byte ${position} and had ${this.#split.fileLength} bytes when it was listed`,

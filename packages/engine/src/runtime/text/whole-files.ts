@@ -4,7 +4,7 @@ import { VolleyError } from "../../lib/errors.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { currentScan } from "../task/task-progress.js";
-import { requireText } from "./file-signatures.js";
+import { decodeFile, type TextDecoding } from "./open-text.js";
 
 /** Yields `[path, bytes]` for each file, reading each file on demand. */
 export function* wholeFiles(io: TaskIo, splits: readonly FileSplit[]): Generator<[path: string, bytes: Uint8Array]> {
@@ -16,9 +16,13 @@ export function* wholeFiles(io: TaskIo, splits: readonly FileSplit[]): Generator
   }
 }
 
-/** Yields `[path, text]` for each file, decoded as UTF-8 without a byte order mark. Invalid bytes become U+FFFD. */
-export function* wholeTexts(io: TaskIo, splits: readonly FileSplit[]): Generator<[path: string, text: string]> {
-  for (const [path, bytes] of wholeFiles(io, splits)) yield [path, decode(path, bytes)];
+/** Yields `[path, text]` for each file. */
+export function* wholeTexts(
+  io: TaskIo,
+  splits: readonly FileSplit[],
+  decoding: TextDecoding,
+): Generator<[path: string, text: string]> {
+  for (const [path, bytes] of wholeFiles(io, splits)) yield [path, [...decodeFile([bytes], path, decoding)].join("")];
 }
 
 /** Yields records of `length` bytes. A split owns the records that begin inside it. */
@@ -80,9 +84,4 @@ function readWhole(io: TaskIo, split: FileSplit): Uint8Array {
     at += chunk.byteLength;
   }
   return all;
-}
-
-function decode(path: string, bytes: Uint8Array): string {
-  requireText(bytes, path);
-  return new TextDecoder().decode(bytes);
 }

@@ -1,6 +1,7 @@
 /** Splits Spark's SQL into tokens, nested by their brackets. Comments are dropped, and strings and names are decoded. */
 
 import { VolleyError } from "volley";
+import { NESTING_MAX, nestedTooDeeply } from "../../base/limits.js";
 import { VALUE_MARK } from "../templates.js";
 
 export interface Token {
@@ -66,6 +67,7 @@ export function tokenize(parts: readonly string[]): Token[] {
       parent.children.splice(-1, 1, { ...previous, end, text: previous.text + token.text });
     else parent.children.push(token);
     if (token.kind === "(" || token.kind === "[") open.push(token);
+    if (open.length > NESTING_MAX + 1) throw nestedTooDeeply("the text", "Move a part of it into a view");
   }
   if (open.length > 1) throw syntaxError(`an unmatched ${open.at(-1)?.kind}`);
   return root.children;

@@ -1,8 +1,5 @@
-/** Sentences for the errors of the CSV readers that name the option which is probably missing. */
-
 /** A value that an error quotes, if it is how R, pandas, spreadsheets or databases write a missing value. */
 const MISSING_VALUE = /(?:has the value|convert string) (["'])(NA|N\/A|n\/a|#N\/A|NULL|null|None|nan|\\\\?N|[-?.])\1/;
-const SEPARATORS = [";", "\t", "|", ","];
 
 /**
  * Returns a line that suggests `nullValue` if an error message is about a value such as "NA", and otherwise "".
@@ -13,16 +10,4 @@ export function nullValueHint(message: string): string {
   const value = MISSING_VALUE.exec(message)?.[2]?.replace(/^\\+/, "\\");
   if (value === undefined) return "";
   return `\nIf it stands for a missing value in a CSV file, set the option nullValue: ${JSON.stringify(value)}, and allow null in the schema.`;
-}
-
-/**
- * Returns a line that suggests `sep` if a line of a CSV file has a common separator but not `sep`, and otherwise "".
- *
- * @example separatorHint("name;age", ",")
- */
-export function separatorHint(line: string, sep: string): string {
-  const unquoted = line.replaceAll(/"[^"]*"/g, "");
-  const other = unquoted.includes(sep) ? undefined : SEPARATORS.find((candidate) => unquoted.includes(candidate));
-  if (other === undefined) return "";
-  return `\nThe fields seem to be separated by ${JSON.stringify(other)}. Set the option sep: ${JSON.stringify(other)}.`;
 }

@@ -1,7 +1,14 @@
 /** Splits CSV text into fields as DuckDB's reader does, for headers, samples and bad records. */
 
-import type { Quoting } from "./csv-scanner.js";
+/** @internal */
+export interface Quoting {
+  readonly sep: string;
+  /** Empty if fields are never quoted, as in JSON Lines. */
+  readonly quote: string;
+  readonly escape: string;
+}
 
+/** @internal */
 export interface CsvRecord {
   /** The number of its first line, from 1. */
   readonly line: number;
@@ -18,6 +25,7 @@ export interface CsvRecord {
 
 const NONE: readonly number[] = [];
 
+/** @internal */
 export function* csvRecords(text: string, quoting: Quoting): Generator<CsvRecord> {
   const { sep, quote } = quoting;
   const [q, e, s] = [quote, quoting.escape, sep].map((part) => part.replace(/\W/g, "\\$&"));
@@ -26,7 +34,7 @@ export function* csvRecords(text: string, quoting: Quoting): Generator<CsvRecord
   const escaped = new RegExp(`${e || q}([^])`, "g");
   const restOfLine = /[^\r\n]*/y;
   let line = 1;
-  let start = text.startsWith("\ufeff") ? 1 : 0;
+  let start = 0;
   while (start < text.length) {
     restOfLine.lastIndex = start;
     let record = restOfLine.exec(text)?.[0] ?? "";
@@ -54,7 +62,7 @@ export function* csvRecords(text: string, quoting: Quoting): Generator<CsvRecord
   }
 }
 
-/** Whether a record has this many fields. DuckDB also accepts a separator after the last one. */
+/** Whether a record has this many fields. DuckDB also accepts a separator after the last one. @internal */
 export function hasFieldCount({ fields, quoted }: CsvRecord, count: number): boolean {
   return fields.length === count || (fields.length === count + 1 && fields[count] === "" && !quoted.includes(count));
 }

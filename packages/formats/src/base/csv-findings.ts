@@ -1,0 +1,22 @@
+/** How the columns of CSV files write their values. It is plain data, which a stream stores in its checkpoint. */
+
+/** @internal */
+export interface NumberFormat {
+  readonly decimal: "." | ",";
+  /** The symbol that values may have. It is empty for none, and null for any. */
+  readonly currency: string | null;
+}
+
+/** A format of numbers, or a `strptime` format. @internal */
+export type ValueFormat = NumberFormat | string;
+
+/** What the first files of a read show. @internal */
+export interface CsvFindings {
+  /** The formats of the columns that are not plain, by name. */
+  readonly formats: readonly (readonly [name: string, format: ValueFormat])[];
+  /** Whether the separator of the sampled files had to be found. */
+  readonly isSepFound?: boolean | undefined;
+}
+
+/** @internal */
+export const NO_FINDINGS: CsvFindings = { formats: [] };

@@ -1,0 +1,183 @@
+/**
+ * Describes a CSV file from its start, for the readers of RDDs, DataFrames and streams: its separator, where its header is,
+ * the names of its columns, and which lines at its end are no rows. A stated option switches its step off.
+ */
+
+import { isUtf8 } from "node:buffer";
+import Papa from "papaparse";
+import type { InputFile } from "volley/extend";
+import { ENCODING_ADVICE, type OpenText, showValue } from "volley/internal";
+import { invalidRecord } from "../read/bad-records.js";
+import { isPartFile } from "../read/open-range.js";
+import { columnNames } from "./column-names.js";
+import { isTabSeparated } from "./csv-characters.js";
+import type { Quoting } from "./csv-records.js";
+import type { Footer } from "./footer.js";
+import {
+  isEmptyRow,
+  type LeadingRecord,
+  leadingRecords,
+  type ReadRecords,
+  SEARCHED_RECORDS,
+} from "./leading-records.js";
+import { refuseTitle } from "./titles.js";
+
+/** A column of the user's schema. @internal */
+export interface DeclaredColumn {
+  readonly name: string;
+  readonly isRequired: boolean;
+  /** Set if it is not read as text. */
+  readonly kind: "number" | "date" | "other" | undefined;
+}
+
+/** What the user has stated about the layout of CSV files. @internal */
+export interface CsvStatement extends Quoting {
+  /** Whether `sep` is only the default. */
+  readonly hasDefaultSep: boolean;
+  readonly header: boolean;
+  readonly skip?: number | undefined;
+  readonly footer?: number | undefined;
+}
+
+/** @internal */
+export interface CsvDescription {
+  readonly quoting: Quoting;
+  /** Whether the separator is neither stated nor implied by the file's name. */
+  readonly isSepFound: boolean;
+  /** The header, or else the first record. Undefined if the file has neither. */
+  readonly first: (LeadingRecord & { readonly row: number }) | undefined;
+  /** The offset of the header, or without one of the first row. */
+  readonly start: number;
+  /** The offset of the first row. */
+  readonly dataStart: number;
+  /** The names in the header, as written but trimmed. Without a header, they are empty. */
+  readonly fields: readonly string[];
+  /** The names of the columns. One that matches a declared column is spelled like it. */
+  readonly names: readonly string[];
+  readonly footer: Footer | undefined;
+}
+
+const SEPARATORS = [",", ";", "\t", "|"];
+
+/** The form in which a name in a header is matched with a declared one. @internal */
+export const normalName = (name: string): string => name.trim().toLowerCase();
+
+/**
+ * @param declared the columns of the schema that the file itself has to store
+ * @throws INVALID_DATA for a title above the header, and for a header that is not valid UTF-8
+ * @internal
+ */
+export function describeCsv(
+  text: OpenText,
+  file: InputFile,
+  stated: CsvStatement,
+  declared: readonly DeclaredColumn[] | undefined,
+): CsvDescription {
+  const { header } = stated;
+  const usualSep = stated.hasDefaultSep && isTabSeparated(file) ? "\t" : stated.sep;
+  const sepLine = /^"?sep=(.)"?[\r\n]/.exec(text.bytes.first(text.start + 8).toString("latin1", text.start))?.[1];
+  const skip = stated.skip ?? (sepLine === undefined ? 0 : 1);
+  const findsSep = stated.hasDefaultSep && sepLine === undefined;
+  const seps = findsSep ? [...new Set([usualSep, ...SEPARATORS])] : [(stated.hasDefaultSep && sepLine) || usualSep];
+  const quotingOf = (sep: string) => ({ sep, quote: stated.quote, escape: stated.escape });
+  const records = (sep: string, count: number) => leadingRecords(text, quotingOf(sep), skip, count);
+  const isByHand = !isPartFile(file);
+
+  let found = declared && findDeclared(declared, seps, records, header, isByHand && stated.skip === undefined);
+  if (found === undefined) {
+    const sep = header && findsSep ? guessSeparator(records, usualSep, stated.quote) : (seps[0] as string);
+    const dropsEmptyRows = header && isByHand && stated.skip !== 0;
+    let [first] = records(sep, 1);
+    if (dropsEmptyRows && first !== undefined && isEmptyRow(first))
+      first = records(sep, SEARCHED_RECORDS).find((record) => !isEmptyRow(record)) ?? first;
+    if (header && isByHand && stated.skip === undefined && first !== undefined)
+      refuseTitle(first, [...new Set([sep, ...seps])], records, file.path);
+    found = { sep, first };
+  }
+
+  const { sep, first } = found;
+  if (header && first !== undefined) requireUtf8(first, text, file);
+  // In a file with one column and no header, a blank line is a row.
+  const start = first !== undefined && (header || skip > 0) ? first.start : text.start;
+  const fields = header && first !== undefined ? writtenNames(first, declared, isByHand) : [];
+  const blanks = first?.fields.map(() => "") ?? [];
+  const dropsEmptyRows = isByHand && blanks.length > 1 && first?.lineEnd.startsWith("\r") === true;
+  const { footer = dropsEmptyRows ? "empty" : 0 } = stated;
+  return {
+    quoting: quotingOf(sep),
+    isSepFound: sep !== usualSep,
+    first,
+    start,
+    dataStart: header && first !== undefined ? first.end : start,
+    fields,
+    names: header ? withDeclaredSpelling(columnNames(fields), declared) : columnNames(blanks),
+    footer: footer === 0 ? undefined : { lines: footer === "empty" ? 0 : footer, sep },
+  };
+}
+
+/** Finds the separator and the record that give the schema's names, or without a header the number of its columns. */
+function findDeclared(
+  declared: readonly DeclaredColumn[],
+  seps: readonly string[],
+  records: ReadRecords,
+  hasHeader: boolean,
+  searches: boolean,
+): (Pick<CsvDescription, "first"> & { readonly sep: string }) | undefined {
+  const required = declared.filter(({ isRequired }) => isRequired);
+  const fits = ({ fields }: LeadingRecord) => {
+    if (!hasHeader) return fields.length === declared.length;
+    const names = new Set(fields.map(normalName));
+    const isNamed = ({ name }: DeclaredColumn) => names.has(normalName(name));
+    return required.length > 0 ? required.every(isNamed) : declared.some(isNamed);
+  };
+  for (const count of hasHeader && searches ? [1, SEARCHED_RECORDS] : [1]) {
+    for (const sep of seps) {
+      const candidates = records(sep, count);
+      const index = candidates.findIndex(fits);
+      const first = candidates[index];
+      if (first === undefined) continue;
+      // One name may also be a value of a table that has begun above it.
+      const isFull = ({ fields }: LeadingRecord) => fields.length === first.fields.length && !fields.includes("");
+      if (required.length > 1 || !candidates.slice(0, index).some(isFull)) return { sep, first };
+    }
+  }
+  return undefined;
+}
+
+/** A header that has the usual separator keeps it. */
+function guessSeparator(records: ReadRecords, usualSep: string, quote: string): string {
+  const [header] = records(usualSep, 1);
+  const unquoted = (header?.text ?? "").split(quote || "\n").filter((_, index) => index % 2 === 0);
+  const delimitersToGuess = SEPARATORS.filter((sep) => unquoted.some((part) => part.includes(sep)));
+  if (delimitersToGuess.length === 0 || delimitersToGuess.includes(usualSep)) return usualSep;
+  const lines = records(delimitersToGuess[0] as string, SEARCHED_RECORDS).map(({ text }) => text);
+  const { meta, errors } = Papa.parse(lines.join("\n"), { delimitersToGuess, newline: "\n", quoteChar: quote || "\0" });
+  return errors.some(({ code }) => code === "UndetectableDelimiter") ? usualSep : meta.delimiter;
+}
+
+function requireUtf8({ start, end, text: line }: LeadingRecord, text: OpenText, { path }: InputFile): void {
+  if (text.encoding !== "utf-8" || !line.includes("\ufffd") || isUtf8(text.bytes.first(end).subarray(start))) return;
+  throw invalidRecord(
+    { path, unit: "byte", offset: start },
+    `${showValue(line)} is not valid UTF-8. ${ENCODING_ADVICE}`,
+  );
+}
+
+/** A name keeps its spaces if it is quoted, or if the schema has them too. */
+function writtenNames(header: LeadingRecord, declared: readonly DeclaredColumn[] = [], trims: boolean): string[] {
+  const exact = new Set(declared.map(({ name }) => name));
+  const quoted = new Set(header.quoted);
+  return header.fields.map((field, at) => (!trims || quoted.has(at) || exact.has(field) ? field : field.trim()));
+}
+
+/** An exact match wins. */
+function withDeclaredSpelling(names: readonly string[], declared: readonly DeclaredColumn[] = []): string[] {
+  const inFile = new Set(names);
+  const exact = new Set(declared.map(({ name }) => name));
+  const unmatched = new Map(declared.flatMap(({ name }) => (inFile.has(name) ? [] : [[normalName(name), name]])));
+  return names.map((name) => {
+    const spelling = exact.has(name) ? undefined : unmatched.get(normalName(name));
+    if (spelling !== undefined) unmatched.delete(normalName(name));
+    return spelling ?? name;
+  });
+}

@@ -1,0 +1,51 @@
+/** Recognizes lines above the header of a CSV file, which would otherwise become the names of its columns. */
+
+import { VolleyError } from "volley";
+import { showValue } from "volley/internal";
+import { isEmptyRow, type ReadRecords, SEARCHED_RECORDS } from "./leading-records.js";
+
+type Row = ReturnType<ReadRecords>[number];
+
+const hasNumber = ({ fields }: Row) => fields.some((field) => /^[\s\p{Sc}(+-]*\d[\d\s.,:/)\p{Sc}-]*$/u.test(field));
+const filledCount = ({ fields }: Row) => fields.filter((field) => field !== "").length;
+
+/**
+ * @param seps the separator of `first`, followed by others that the table below it may have
+ * @throws INVALID_DATA
+ */
+export function refuseTitle(first: Row, seps: readonly string[], records: ReadRecords, path: string): void {
+  const [ownSep = ","] = seps;
+  const second = records(ownSep, 2).find(({ row }) => row > first.row);
+  const { length } = first.fields;
+  if (length > 1 && first.fields.at(-1) !== "" && (second === undefined || second.fields.length === length)) return;
+  for (const sep of seps) {
+    const rows = records(sep, SEARCHED_RECORDS).filter(({ row }) => row >= first.row);
+    const header = headerBelow(rows, sep === ownSep);
+    if (header !== undefined) throw titleError(first, header.row, path);
+  }
+  // A spreadsheet pads a title to the width of the table.
+  if (length > 2 && first.fields[0] !== "" && filledCount(first) === 1 && first.quoted.every((at) => at === 0)) {
+    const header = records(ownSep, SEARCHED_RECORDS).find((record) => filledCount(record) > 1);
+    throw titleError(first, header?.row ?? first.row + 1, path);
+  }
+}
+
+/** Finds a record of names that is wider than all above it, and that is set apart from them. */
+function headerBelow(rows: readonly Row[], hasOwnSep: boolean): Row | undefined {
+  const widest = Math.max(...rows.map(filledCount));
+  const index = rows.findIndex((row) => filledCount(row) === widest);
+  const [above, header, ...below] = index > 0 ? rows.slice(index - 1) : [];
+  if (above === undefined || header === undefined || hasNumber(header) || header.fields[0] === "") return undefined;
+  if (below.length === 0 || below.some(({ fields }) => fields.length !== header.fields.length)) return undefined;
+  // Otherwise, this is a column of lists.
+  if (!hasOwnSep) return widest > 2 && below.every((row) => hasNumber(row) || isEmptyRow(row)) ? header : undefined;
+  const isAfterGap = isEmptyRow(above) || header.row > above.row + 1;
+  return isAfterGap || rows[0]?.fields.length !== header.fields.length ? header : undefined;
+}
+
+function titleError({ text }: Row, skip: number, path: string): VolleyError {
+  const message =
+    `${path} seems to have a title above the header: ${showValue(text)}. To read the table below it, pass skip: ${skip}. ` +
+    "If that line is the header, pass skip: 0";
+  return new VolleyError("INVALID_DATA", message, { details: { path } });
+}

@@ -1,0 +1,16 @@
+/** The limits of a query, which docs/guide/limits.md lists. Past them, DuckDB or the planner would overflow a stack. */
+
+import { VolleyError } from "volley";
+
+/** Of brackets in Spark's SQL, and of the operators of a column. */
+export const NESTING_MAX = 200;
+/** Of the columns that are inferred from a file. */
+export const COLUMNS_MAX = 10_000;
+export const LIST_VALUES_MAX = 50_000;
+
+export function nestedTooDeeply(subject: string, advice: string): VolleyError {
+  return new VolleyError(
+    "SQL_UNSUPPORTED",
+    `${subject} is nested more than ${NESTING_MAX} levels deep, which is the limit. ${advice}`,
+  );
+}

@@ -1,0 +1,23 @@
+/** The task of docs/recipes/monthly-totals.md through `volley sql`. as-saved.test.ts reads the same files with the other readers. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, it } from "vitest";
+import { temporaryDirectory } from "../../kit/marker-files.ts";
+import { runVolley } from "../../kit/volley-command.ts";
+import { SAVED, TOTALS } from "./saved-orders.ts";
+
+const QUERY = "select month(day::date) as month, sum(amount) as total from orders group by all order by 1";
+
+it.each(Object.entries(SAVED))("%s has the same total per month", async (name, contents) => {
+  const path = join(temporaryDirectory(), name);
+  writeFileSync(path, contents);
+  const run = (...flags: string[]) =>
+    runVolley(["sql", QUERY, "--table", `orders=${path}`, "--master", "local[1]", ...flags]);
+  let result = await run();
+  const advice = /title above the header.*?(--skip) (\d+)/.exec(result.stderr);
+  expect(advice !== null).toBe(["german-excel.csv", "powershell.csv"].includes(name));
+  if (advice !== null) result = await run(...advice.slice(1));
+  const rows = [...result.stdout.matchAll(/\| (\d+) +\| (\S+)/g)].map((match) => match.slice(1).map(Number));
+  expect(rows).toEqual(TOTALS);
+});
