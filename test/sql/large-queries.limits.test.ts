@@ -49,8 +49,13 @@ describe.each([
     for (const run of longest(path)) expect(await run()).toBe(megabytes * 1e6);
   });
 
+  it("may have 40 MB at the end of the file", async () => {
+    const path = save(`a.${format}`, start + record("x".repeat(40e6)));
+    for (const run of longest(path)) expect(await run()).toBe(40e6);
+  });
+
   it("is refused at 3 GB", async () => {
-    const path = save(`a.${format}`, start + record("x").slice(0, -3));
+    const path = save(`a.${format}`, start + record("xxxx").slice(0, -3));
     truncateSync(path, 3e9);
     appendFileSync(path, "\n");
     for (const run of longest(path)) await expect(run()).rejects.toThrow("longer than 64 MiB");
@@ -98,15 +103,15 @@ describe("a query", () => {
     expect(() => F.col("id").isin(upTo(200_000))).toThrow("at most 50000");
   });
 
-  it("may nest 200 levels", async () => {
+  it("may nest 1,000 levels", async () => {
     const added = (depth: number) =>
       numbers()
         .select((c) => ({ n: upTo(depth).reduce((sum) => sum.plus(1), c.id) }))
         .first();
     const bracketed = async (depth: number) =>
       session.sparkSql(`select ${"(".repeat(depth)}1${")".repeat(depth)} as n`).first();
-    expect([await added(199), await bracketed(200)]).toEqual([{ n: 199 }, { n: 1 }]);
-    for (const run of [added, bracketed]) await expect(run(20_000)).rejects.toThrow("more than 200 levels");
+    expect([await added(490), await bracketed(1000)]).toEqual([{ n: 490 }, { n: 1 }]);
+    for (const run of [added, bracketed]) await expect(run(20_000)).rejects.toThrow("more than 1000 levels");
     const text = `select ${"1 + (".repeat(20_000)}1${")".repeat(20_000)}`;
     await expect(async () => session.sql(text).collect()).rejects.toMatchObject({
       code: expect.stringMatching(/^SQL_/),

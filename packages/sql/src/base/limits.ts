@@ -2,8 +2,8 @@
 
 import { VolleyError } from "volley";
 
-/** Of brackets in Spark's SQL, and of the operators of a column. */
-export const NESTING_MAX = 200;
+/** Of brackets in Spark's SQL, and of the operators of a column. DuckDB has the same limit. */
+export const NESTING_MAX = 1000;
 /** Of the columns that are inferred from a file. */
 export const COLUMNS_MAX = 10_000;
 export const LIST_VALUES_MAX = 50_000;

@@ -24,9 +24,15 @@ import type { Expression } from "./node.js";
 export const LIST_COLUMN = `${GENERATED_PREFIX}list`;
 
 /** Returns the lists of the calls of `posexplode` in an expression. */
-export function repeatedListsIn(node: Expression): readonly Expression[] {
-  if (!("operands" in node)) return [];
-  return node.kind === "call" && node.name === "repeated_list" ? node.operands : node.operands.flatMap(repeatedListsIn);
+export function repeatedListsIn(root: Expression): readonly Expression[] {
+  const lists: Expression[] = [];
+  // This runs before the depth of the expression is checked, so it must not recurse.
+  const pending = [root];
+  for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
+    if (node.kind === "call" && node.name === "repeated_list") lists.push(...node.operands);
+    else if ("operands" in node) pending.push(...node.operands.toReversed());
+  }
+  return lists;
 }
 
 /** Returns an expression with `replacement` for each use of the node `old`. */

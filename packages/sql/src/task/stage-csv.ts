@@ -45,7 +45,7 @@ export async function stageCsv(
     if (scanner.push(chunk).longestRecord > RECORD_BYTES_MAX) throw new RecordTooLong();
   };
   const isInPlace = staging.isInPlace && isClean(layout, staging, opened, description);
-  const isParallel = isInPlace && staging.triesParallelCsv;
+  const isParallel = isInPlace && staging.triesParallelCsv && !endsWithLongLine(staging);
   const startOffset = opened.isFirst ? description.start : Math.max(file.part.start, description.dataStart);
   let isComplete = true;
   if (isInPlace) {
@@ -121,6 +121,14 @@ function isClean(
   const length = TAIL_BYTES + names.length;
   const tail = file.size <= length ? text.bytes.first(file.size) : readFileRange(file, file.size - length, length);
   return !tail.includes(footer.sep.charCodeAt(0), keptLength(tail, footer));
+}
+
+/** DuckDB's parallel reader silently drops a last record that is longer than its buffer. */
+function endsWithLongLine({ file: { part } }: Staging): boolean {
+  const { file } = part;
+  if (file.size <= USUAL_RECORD_BYTES_MAX) return false;
+  const tail = Buffer.from(readFileRange(file, file.size - TAIL_BYTES, TAIL_BYTES));
+  return !/[\r\n]/.test(tail.toString("latin1").trimEnd());
 }
 
 function csvOptions(
