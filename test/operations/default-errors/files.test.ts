@@ -280,6 +280,12 @@ describe("key=value directories", () => {
     for (const rows of readers(await FILES[format]("2024"))) expect(await rows.collect()).toHaveLength(1);
   });
 
+  it("do not replace a long integer with one that is the same double", async () => {
+    const rows = (id: string) => shared.vc.csvFile(directoryWith({ "id=9007199254740992/a.csv": `n,id\n1,${id}` }));
+    await expectRefusal("DIRECTORY_DIFFERS", rows("9007199254740993").collect());
+    expect(await rows("09007199254740992").collect()).toHaveLength(1);
+  });
+
   it("stay text only if two would become one number", async () => {
     const values = (...names: string[]) =>
       session.read
