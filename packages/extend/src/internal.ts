@@ -32,6 +32,7 @@ export { alignRanges } from "./file-ranges.js";
 export { declareFindings, declareListings, listingsOfRdd } from "./input-listings.js";
 export { keepableRows } from "./keepable-rows.js";
 export { withLinePositions } from "./line-positions.js";
+export { withListedFiles } from "./listed-files.js";
 export { loadScope } from "./load-scope.js";
 export { checkAsyncOptions, mapValuesAsync, parseRetryOptions } from "./map-values-async.js";
 export { joinPartitions, mergeCachedPartitions, mergeSmallPartitions } from "./merge-small-partitions.js";

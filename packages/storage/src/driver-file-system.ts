@@ -32,6 +32,7 @@ import { absolutePath, startsWithTilde, TILDE_HINT } from "./listing/input-paths
 import { describeFiles, findFiles, listFiles } from "./listing/list-files.js";
 import { applicationDirectoryName, createApplicationDirectory } from "./local/application-directory.js";
 import { localFileStore } from "./local/local-file-store.js";
+import { prefixVersion } from "./local/versions.js";
 import { join } from "./paths.js";
 import type { Stores } from "./stores.js";
 
@@ -116,6 +117,10 @@ export class DriverFileSystem implements FileSystem {
         return files;
       },
     };
+  }
+
+  prefixOf(file: InputFile, size: number, hash: string): InputFile {
+    return this.#signed("input", { ...file, size, version: prefixVersion(file.version, size, hash) });
   }
 
   async signAwsRequest(request: AwsRequest): Promise<Record<string, string>> {

@@ -1,6 +1,6 @@
 /** A stream whose output would be wrong fails with default options, and a restart with the remedy loses nothing. */
 
-import { appendFileSync, utimesSync, writeFileSync } from "node:fs";
+import { appendFileSync, renameSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { gzipSync } from "node:zlib";
@@ -213,6 +213,96 @@ describe("a file that has grown", () => {
     await expect(next({}, failing)).rejects.toThrow("down");
     writeFileSync(path, "a rotated log, which is longer\n");
     expect(await next()).toEqual(["a rotated log, which is longer"]);
+  });
+
+  /** Like a database that stores each batch once, by its id. */
+  function storeByBatchId() {
+    const idToRows = new Map<number, unknown[]>();
+    const sink = (after = () => {}) =>
+      foreachBatch(async (batch, id) => {
+        if (!idToRows.has(id)) idToRows.set(id, await batch.collect());
+        after();
+      });
+    const failing = sink(() => {
+      throw new Error("down");
+    });
+    return { sink: sink(), failing, batches: () => [...idToRows.values()] };
+  }
+
+  it.each([
+    ["a.log", {}, "", String],
+    ["a.csv", { format: "csv" }, "n\n", (n: number) => ({ n: String(n) })],
+    ["a.json", { format: "json" }, "", (n: number) => ({ n })],
+  ])("repeats a batch of %s with the same rows", async (name, options, header, rowOf) => {
+    const { path, next } = growing(name, options);
+    const { sink, failing, batches } = storeByBatchId();
+    const add = (n: number) => appendFileSync(path, name === "a.json" ? `{"n":${n}}\n` : `${n}\n`);
+    writeFileSync(path, header);
+    for (const n of [1, 3]) {
+      add(n);
+      await expect(next({}, { sink: failing })).rejects.toThrow("down");
+      add(n + 1);
+      await next({}, { sink });
+    }
+    expect(batches()).toEqual([1, 2, 3, 4].map((n) => [rowOf(n)]));
+  });
+
+  it("completes a record that has failed its batch", async () => {
+    const { append } = growing("a.csv", { format: "csv" });
+    await expect(append('id,note\n1,"two\n')).rejects.toMatchObject({ code: "INVALID_DATA" });
+    expect(await append('lines"\n')).toEqual([{ id: "1", note: "two\nlines" }]);
+    const json = growing("a.json", { format: "json" });
+    await expect(json.append('{"id":')).rejects.toMatchObject({ code: "INVALID_DATA" });
+    expect(await json.append("1}\n")).toEqual([{ id: 1 }]);
+  });
+
+  it.each([{}, { format: "json" }])("may grow while its tasks read it, with the options %j", async (options) => {
+    const [inbox, checkpointLocation] = [newDirectory(), newDirectory()];
+    const path = join(inbox, "app.log");
+    // The lines fill several chunks, so the first one is appended to between two reads of one task.
+    const lines = (first: number) => [0, 1, 2].map((n) => `{"n":${first + n},"x":"${"x".repeat(1 << 20)}"}\n`).join("");
+    const numbers = read<unknown>(fileSource(inbox, options as object)).map((row) => {
+      const { n } = typeof row === "string" ? JSON.parse(row) : row;
+      if (n % 10 === 0) appendFileSync(path, `{"n":${n + 5}}\n`);
+      return n;
+    });
+    const next = () => run(numbers, { checkpointLocation, numPartitions: 1 });
+    appendFileSync(path, lines(0));
+    expect(await next()).toEqual([0, 1, 2]);
+    appendFileSync(path, lines(10));
+    expect(await next()).toEqual([5, 10, 11, 12]);
+    expect(await next()).toEqual([15]);
+  });
+
+  it("is recognized after each rotation", async () => {
+    const warnings = warningsOf(context());
+    const { path, next, append } = growing("app.log");
+    await append("1\n");
+    appendFileSync(path, "2\n");
+    renameSync(path, `${path}.1`);
+    writeFileSync(path, "3\n");
+    utimesSync(path, 1, 1);
+    expect(await next({ maxFilesPerTrigger: 1 })).toEqual(["3", "2"]);
+    renameSync(`${path}.1`, `${path}.2`);
+    renameSync(path, `${path}.1`);
+    expect(await next()).toEqual([]);
+    expect(await append("4\n")).toEqual(["4"]);
+    expect([await next(), warnings]).toEqual([[], []]);
+    writeFileSync(`${path}.copy`, "4\n");
+    expect(await next()).toEqual(["4"]);
+  });
+
+  it("may be rotated during an unfinished batch", async () => {
+    const { path, next } = growing("app.log");
+    const { sink, failing, batches } = storeByBatchId();
+    writeFileSync(path, "1\n");
+    await expect(next({}, { sink: failing })).rejects.toThrow("down");
+    appendFileSync(path, "2\n");
+    renameSync(path, `${path}.1`);
+    writeFileSync(path, "3\n");
+    await next({}, { sink });
+    await next({}, { sink });
+    expect(batches().map((rows) => sorted(rows))).toEqual([["1"], ["2", "3"]]);
   });
 
   it.each([

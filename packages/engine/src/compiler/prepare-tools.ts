@@ -2,6 +2,7 @@
 
 import type { Parallelism } from "../lib/files/default-splits.js";
 import type { RddNode } from "../lineage/node.js";
+import type { InputFile } from "../runtime/files/stored-files.js";
 import type { FileSplit } from "../runtime/task/task-io.js";
 import type { Sink } from "./operator.js";
 import type { PlanMetadata } from "./plan-metadata.js";
@@ -21,6 +22,8 @@ export function withDefaultSplits<P extends { readonly minPartitions: MinPartiti
 }
 
 export interface ListOptions {
+  /** The files of the paths, if they have been listed already. */
+  readonly listed?: readonly InputFile[] | undefined;
   readonly minPartitions: MinPartitions;
   /** Read whole files and let small ones share a partition (wholeTextFiles). Nested directories are skipped. */
   readonly combineSmall: boolean;

@@ -110,6 +110,11 @@ export interface FileSystem {
    * files are read only with those credentials, on the driver and in tasks.
    */
   withVendedAccess(access: readonly VendedAccess[]): Pick<FileSystem, "describeFiles">;
+  /**
+   * @internal Returns the first `size` bytes of a listed local file, which can be read even while the file grows. `hash` is
+   * their `hashContents`.
+   */
+  prefixOf(file: InputFile, size: number, hash: string): InputFile;
   /** @internal Returns the headers of the request, with a signature from the context's AWS credentials. */
   signAwsRequest(request: AwsRequest): Promise<Record<string, string>>;
   /** @internal Lists all files at any depth, including hidden ones, without following symbolic links. */

@@ -7,6 +7,7 @@ import { statSync } from "node:fs";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { FileSplit } from "@volley/engine/runtime/task/task-io.js";
 import { localVersion } from "@volley/storage/local/local-file-store.js";
+import { parseVersion } from "@volley/storage/local/versions.js";
 import { onSharedMemory } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { OutputDestination } from "./output-file.js";
@@ -16,7 +17,7 @@ const RANGE_BYTES = 2 << 20;
 /** Whether this host has the listed file, with the same size and modification time. */
 export function seesInput({ path, version }: FileSplit): boolean {
   try {
-    return version !== undefined && localVersion(statSync(systemPath(path))) === version;
+    return version !== undefined && localVersion(statSync(systemPath(path))) === parseVersion(version).listed;
   } catch {
     return false;
   }

@@ -22,6 +22,7 @@ import { currentScan, readProgress, TaskProgress } from "@volley/engine/runtime/
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
+import { parseVersion } from "@volley/storage/local/versions.js";
 import { TaskCalls } from "../calls/task-calls.js";
 import { CloudDestination } from "../io/cloud-output.js";
 import { DriverDestination, seesInput } from "../io/driver-files.js";
@@ -180,7 +181,8 @@ export class SlotIo implements TaskIo {
   }
 
   hasLocalFile(split: FileSplit): boolean {
-    return !isRemote(split.path) && seesInput(split);
+    // A native library would read past the end of a prefix.
+    return !isRemote(split.path) && parseVersion(split.version).hash === undefined && seesInput(split);
   }
 
   createOutput(directory: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {

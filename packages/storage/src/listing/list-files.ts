@@ -45,7 +45,7 @@ export async function listFiles(
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
   const { raw, includeHidden, warn } = options;
-  const files = await findFiles(paths, { subdirectories, raw, includeHidden, warn }, store, cloud);
+  const files = options.listed ?? (await findFiles(paths, { subdirectories, raw, includeHidden, warn }, store, cloud));
   if (options.rejectCompressed === true) {
     for (const { path } of files) requireUncompressed(path);
   }

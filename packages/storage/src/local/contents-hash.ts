@@ -3,7 +3,8 @@
  * time, and its inode cannot, because a restored directory has new ones.
  */
 
-import { createHash } from "node:crypto";
+import { createHash, type Hash } from "node:crypto";
+import { readSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { systemPath } from "@volley/engine/lib/files/file-names.js";
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
@@ -23,14 +24,33 @@ export async function hashContents({ path, size }: Pick<InputFile, "path" | "siz
   try {
     const hash = createHash("sha256");
     const block = Buffer.alloc(BLOCK_BYTES);
-    const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
-    for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {
-      const position = Math.round(index * step);
-      const { bytesRead } = await handle.read(block, 0, Math.min(BLOCK_BYTES, size - position), position);
+    for (const { position, length } of blocksOf(size)) {
+      const { bytesRead } = await handle.read(block, 0, length, position);
       hash.update(block.subarray(0, bytesRead));
     }
-    return hash.digest("base64url").slice(0, 22);
+    return digestOf(hash);
   } finally {
     await handle.close();
   }
+}
+
+/** Like `hashContents`, for a file that is open. */
+export function hashOpenFile(descriptor: number, size: number): string {
+  const hash = createHash("sha256");
+  const block = Buffer.alloc(BLOCK_BYTES);
+  for (const { position, length } of blocksOf(size))
+    hash.update(block.subarray(0, readSync(descriptor, block, 0, length, position)));
+  return digestOf(hash);
+}
+
+function* blocksOf(size: number): Generator<{ position: number; length: number }> {
+  const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
+  for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {
+    const position = Math.round(index * step);
+    yield { position, length: Math.min(BLOCK_BYTES, size - position) };
+  }
+}
+
+function digestOf(hash: Hash): string {
+  return hash.digest("base64url").slice(0, 22);
 }

@@ -9,7 +9,8 @@ import { fileChanged, inputError, outputError } from "../file-errors.js";
 import type { ObjectStore } from "../object-store.js";
 import { lockDirectory } from "./directory-lock.js";
 import { fileObjects, unlessMissing } from "./file-objects.js";
-import { localFileStore, localVersion } from "./local-file-store.js";
+import { localFileStore } from "./local-file-store.js";
+import { hasVersion, parseVersion } from "./versions.js";
 
 /** Node rejects single reads of 2 GiB or more. */
 const READ_BYTES_MAX = 1 << 30;
@@ -25,10 +26,13 @@ export const localStore: ObjectStore = {
     }
   },
   async *stream({ file: { path, version }, start }) {
+    const { end } = parseVersion(version);
+    if (start >= end) return;
     let file: FileHandle | undefined;
     try {
       file = await open(systemPath(path), "r");
-      for await (const chunk of file.createReadStream({ start, highWaterMark: CHUNK_BYTES, autoClose: false })) {
+      const chunks = file.createReadStream({ start, end: end - 1, highWaterMark: CHUNK_BYTES, autoClose: false });
+      for await (const chunk of chunks) {
         await checkVersion(file, path, version);
         yield chunk as Buffer;
       }
@@ -82,5 +86,5 @@ async function readVersion(path: string, version: string | undefined, start: num
 }
 
 async function checkVersion(file: FileHandle, path: string, version: string | undefined): Promise<void> {
-  if (version !== undefined && localVersion(await file.stat()) !== version) throw fileChanged(path);
+  if (version !== undefined && !hasVersion(file.fd, await file.stat(), version)) throw fileChanged(path);
 }

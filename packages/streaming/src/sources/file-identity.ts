@@ -17,6 +17,8 @@ export interface ReadFile {
   readonly contents?: string | undefined;
   /** Set if the file has grown: the `contents` that earlier batches have read, and the offset of the next line. */
   readonly continues?: { readonly contents: string; readonly firstByte: number } | undefined;
+  /** Set if the file has another name now, so that a new one under this path does not replace it. */
+  readonly isRenamed?: boolean | undefined;
 }
 
 const OPEN_FILES_MAX = 32;

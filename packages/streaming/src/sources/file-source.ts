@@ -19,14 +19,15 @@ import {
   readRecordsOrBad,
   sampleRecordFiles,
 } from "volley/formats";
-import { canonicalEncoding, collectStep, isCloudUrl, singleByteDecoder } from "volley/internal";
+import { canonicalEncoding, collectStep, isCloudUrl, singleByteDecoder, withListedFiles } from "volley/internal";
 import { encodeRecord, readRecord } from "../checkpoint/checksum.js";
 import { removeOldEntries, sequenceOf } from "../checkpoint/retention.js";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { identify, identifyAll, isSameFile, isSampled, isUntouched, type ReadFile, sizeOf } from "./file-identity.js";
-import { firstNewLine, hasGrown, remainingLines } from "./grown-files.js";
+import { firstNewLine, hasGrown, hasMoreLines, loggedPart, remainingLines } from "./grown-files.js";
 import { markFilePieces } from "./pieces.js";
+import { findRenamed, recordsOfRenamed } from "./renamed-files.js";
 import { BuiltInSource, type ChangedInput, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -67,6 +68,8 @@ interface Settings {
 /** An entry of the source's log. An offset is the name of an entry. */
 interface FileEntry {
   readonly files: readonly ReadFile[];
+  /** The files of earlier batches that have been renamed since the previous entry. */
+  readonly renamed?: readonly ReadFile[] | undefined;
   /** The earlier versions of `files`, until the sink has told whether it has their rows. */
   readonly offered?: readonly ReadFile[] | undefined;
   /** The `key=value` directories of each file, which depend on the path that was listed. Text files have none. */
@@ -81,13 +84,13 @@ interface UnreadFile extends Pick<ReadFile, "continues"> {
   readonly file: InputFile;
 }
 
-type OnMissing = (file: ReadFile, cause?: unknown) => undefined;
+type OnMissing = (file: ReadFile) => undefined;
 
 const COMPACTION_INTERVAL = 20;
 
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Of a local file that grows, the new
- * lines are read. Write any other file under another name, and rename it when it is complete.
+ * lines are read, also after it is renamed. Write any other file under another name, and rename it when it is complete.
  * Subdirectories are ignored with a warning, as are, silently,
  * empty files and names that start with `.` or `_`. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
  *
@@ -183,6 +186,8 @@ class FileReader implements SourceReader<unknown> {
   readonly #settings: Settings;
   /** The files that were read up to the offset `#position`. */
   #seen = new Map<string, ReadFile>();
+  /** The changes of `#seen` by renames that no entry up to `#position` has. */
+  #renamed: readonly ReadFile[] = [];
   #hasWarnedOfSubdirectory = false;
   #position: Offset = null;
   /** The listing that `limitToAvailable` has fixed. */
@@ -191,7 +196,7 @@ class FileReader implements SourceReader<unknown> {
   /** Those of the entry at `#position`. */
   #findings: CsvFindings | undefined;
   #pending: { readonly name: string; readonly entry: FileEntry } | undefined;
-  /** The files of the entry `name`, as the tasks of the last batch read them. A task fails for any other version. */
+  /** The files of the entry `name`, as the tasks of the last batch read them. A task fails if those bytes have changed. */
   #lastRead: { readonly name: string; readonly files: readonly ReadFile[] } | undefined;
 
   constructor(query: ReaderContext, settings: Settings) {
@@ -210,6 +215,9 @@ class FileReader implements SourceReader<unknown> {
   async poll(start: Offset): Promise<Offset> {
     await this.#seekTo(start);
     const listing = this.#frozenListing ?? (await this.#listNew());
+    const renamed = recordsOfRenamed(await findRenamed(listing, this.#seen.values()));
+    for (const file of renamed) this.#seen.set(file.path, file);
+    this.#renamed = this.#renamed.concat(renamed);
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     const unread: UnreadFile[] = [];
     const copies: ReadFile[] = [];
@@ -231,7 +239,8 @@ class FileReader implements SourceReader<unknown> {
     const directories = this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) };
     const identified = (await identifyAll(files)).map((read, at) => withStart(read, unread[at]?.continues));
     const entry = { files: identified, ...directories, earlier, ...(this.#findings && { findings: this.#findings }) };
-    this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry };
+    const renames = this.#renamed.length > 0 && { renamed: this.#renamed };
+    this.#pending = { name: `${sequence}-${this.#query.log.epoch}`, entry: { ...entry, ...renames } };
     return this.#pending.name;
   }
 
@@ -258,7 +267,7 @@ class FileReader implements SourceReader<unknown> {
     await removeOldEntries(directory, prefix, sequenceOf(this.#pending.name));
   }
 
-  async read(start: Offset, end: Offset): Promise<RDD<unknown>> {
+  async read(_start: Offset, end: Offset): Promise<RDD<unknown>> {
     const { context, numPartitions } = this.#query;
     const { format, readerOptions } = this.#settings;
     const inputs = await this.#inputsOf(end);
@@ -271,18 +280,14 @@ class FileReader implements SourceReader<unknown> {
     if (inputs.some(({ firstByte }) => firstByte !== undefined))
       return this.#withPieces(remainingLines(context, inputs, numPartitions, readerOptions), inputs);
     const paths = inputs.map(({ path }) => escapeWildcards(path));
-    // `textFile` lists the files itself, and must find the versions that will be logged.
-    const lines = await this.#withPieces(
-      context.textFile(paths, { minPartitions: numPartitions, encoding, invalidBytes }),
-      inputs,
-    );
-    return (await this.hasChanged()) ? this.read(start, end) : lines;
+    const lines = context.textFile(paths, { minPartitions: numPartitions, encoding, invalidBytes });
+    return this.#withPieces(withListedFiles(lines, inputs), inputs);
   }
 
   async readWithBadRecords(start: Offset, end: Offset): Promise<CheckedRecords> {
     const { context } = this.#query;
     const { format } = this.#settings;
-    const inputs = await this.#inputsOf(end);
+    const inputs = await this.#inputsOf(end, true);
     if (format === undefined) {
       const records = (await this.read(start, end)).map((row) => ({ row }));
       return { records: await this.#withPieces(records, inputs), withRowType: (rows) => rows };
@@ -314,7 +319,12 @@ class FileReader implements SourceReader<unknown> {
   async hasChanged(): Promise<boolean> {
     if (this.#lastRead === undefined) return false;
     const { name, files } = this.#lastRead;
-    return changedFiles(await this.#listBatch(name, files, () => undefined), files).length > 0;
+    const listed = await this.#listBatch(name, files, () => undefined);
+    for (const [at, read] of files.entries()) {
+      const file = listed[at];
+      if (file !== undefined && !(await this.#hasLoggedRows(file, read))) return true;
+    }
+    return false;
   }
 
   async logRead(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined> {
@@ -354,24 +364,64 @@ class FileReader implements SourceReader<unknown> {
     });
   }
 
-  async #inputsOf(end: Offset): Promise<InputFile[]> {
-    const { files, partitionValues } = await this.#entry(end as string);
-    const listed = await this.#listBatch(end, files, (file, cause) => this.#skipMissing(file, cause));
-    // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
-    const changed = changedFiles(listed, files);
-    const replacements: ReadFile[] = [];
-    const pathToStart = new Map(files.map(({ path, continues }) => [path, continues]));
-    for (const file of changed) {
-      const continues = pathToStart.get(file.path);
-      const stillContinues = await hasGrown(file, continues?.contents);
-      replacements.push(withStart(await identify(file), stillContinues ? continues : undefined));
+  /** A batch that is repeated must have the same rows, because a sink may skip it by its id. So lines that came later are left out. */
+  async #inputsOf(end: Offset, takesBadRecords = false): Promise<InputFile[]> {
+    const { files, partitionValues, findings } = await this.#entry(end as string);
+    const listed = await this.#listBatch(end, files, (file) => this.#skipMissing(file));
+    const mayHaveFailed = !takesBadRecords && (end !== this.#pending?.name || end === this.#lastRead?.name);
+    const read = [...files];
+    const inputs: InputFile[] = [];
+    const changed: InputFile[] = [];
+    for (const [at, logged] of files.entries()) {
+      if (listed[at] === undefined) continue;
+      const file = { ...listed[at], partitionValues: partitionValues?.[at] };
+      const part = this.#partOf(file, logged);
+      const isCut = mayHaveFailed && part.size < file.size;
+      if ((await this.#hasLoggedRows(file, logged)) && !(isCut && (await this.#hasBadRecord(part, findings)))) {
+        inputs.push(part);
+        continue;
+      }
+      // The batch reads a corrected file as it is now. With its old identity in the log, it would seem new afterwards.
+      const stillContinues = await hasGrown(file, logged.continues?.contents);
+      const corrected = withStart(await identify(file), stillContinues ? logged.continues : undefined);
+      read[at] = corrected;
+      inputs.push(this.#partOf(file, corrected));
+      changed.push(listed[at]);
     }
-    const read = withReplacements(files, replacements);
     this.#lastRead = { name: end as string, files: read };
     this.#frozenListing &&= withReplacements(this.#frozenListing, changed);
-    return listed.flatMap((file, at) =>
-      file ? { ...file, partitionValues: partitionValues?.[at], firstByte: read[at]?.continues?.firstByte } : [],
-    );
+    return inputs;
+  }
+
+  #hasLines(file: InputFile): boolean {
+    return file.codec === undefined && readsLines(this.#settings);
+  }
+
+  #partOf(file: InputFile, { contents, continues }: ReadFile): InputFile {
+    const part = this.#hasLines(file) ? loggedPart(this.#query.context, file, contents) : file;
+    return { ...part, firstByte: continues?.firstByte };
+  }
+
+  /** Whether a file is the logged one, except that it may have been renamed, or have further lines. */
+  async #hasLoggedRows(file: InputFile, logged: ReadFile): Promise<boolean> {
+    if (isUntouched(file, logged)) return true;
+    if (this.#hasLines(file) && (await hasMoreLines(file, logged.contents))) return true;
+    return file.path !== logged.path && isSameFile(await identify(file), logged);
+  }
+
+  /** Such a part has failed its batch. The later lines may cure it, for example by closing a quoted field of CSV. */
+  async #hasBadRecord(part: InputFile, findings: CsvFindings | undefined): Promise<boolean> {
+    const { format, readerOptions } = this.#settings;
+    if (format === undefined) return false;
+    const { context, readsTimesAsText, signal } = this.#query;
+    const options = { ...readerOptions, readsTimesAsText, findings };
+    try {
+      await readRecordFiles(context, format, [part], "fileSource", options).count({ signal });
+      return false;
+    } catch (error) {
+      if (VolleyError.is(error, "INVALID_DATA")) return true;
+      throw error;
+    }
   }
 
   /** Returns the part of a file that is unread, if any. Adds the file that was read to `copies` if this may be a copy of it. */
@@ -383,7 +433,7 @@ class FileReader implements SourceReader<unknown> {
     const isSame = isSameFile(current, read);
     if (isSame || (current.contents !== undefined && current.contents === read.contents)) {
       // The next poll need not look at the file again.
-      this.#seen.set(file.path, { ...read, ...current });
+      this.#seen.set(file.path, { ...read, ...current, isRenamed: undefined });
       const isReplaced = read.inode === undefined || current.inode !== read.inode;
       if (!isSame && (isReplaced || isSampled(read))) copies.push(read);
       return undefined;
@@ -394,6 +444,7 @@ class FileReader implements SourceReader<unknown> {
       if (rest === undefined) this.#seen.set(file.path, { ...read, ...current, contents: read.contents });
       return rest;
     }
+    if (read.isRenamed) return { file };
     this.#query.warn(
       "STREAM_FILE_CHANGED",
       `reads ${file.path} again from its start, because the file was replaced. The rows that it had before are ` +
@@ -406,7 +457,7 @@ class FileReader implements SourceReader<unknown> {
   /** `contents` identifies the start of the file, which was read. */
   async #restOfGrown(file: InputFile, contents: string): Promise<UnreadFile | undefined> {
     const { grownFiles } = this.#settings;
-    const hasLines = file.codec === undefined && readsLines(this.#settings);
+    const hasLines = this.#hasLines(file);
     const firstByte = hasLines ? await firstNewLine(file.path, sizeOf({ contents })) : undefined;
     if (firstByte !== undefined)
       return firstByte < file.size ? { file, continues: { contents, firstByte } } : undefined;
@@ -435,31 +486,26 @@ class FileReader implements SourceReader<unknown> {
     this.#query.warn(
       "FILES_SKIPPED",
       `does not read ${example.path}${others} again. It was replaced by a file with the same contents, as after a ` +
-        `restore.${doubt} To read it again, give it another name`,
+        `restore.${doubt} To read it again, copy it to another name`,
     );
   }
 
   /** Lists the files of a batch. Those that are missing are undefined, unless `onMissing` throws. */
   async #listBatch(end: Offset, files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
     if (end !== this.#pending?.name) return this.#select(files, onMissing);
-    const listed = await this.#list(files, onMissing);
+    const listed = await this.#list(files);
     // Polls compare with the directory's listing, in which a cloud store may give a time more digits.
-    return changedFiles(listed, files).length === 0 ? listed : this.#select(files, onMissing);
+    const isSame = files.every((file, at) => listed[at] !== undefined && isUntouched(listed[at], file));
+    return isSame ? listed : this.#select(files, onMissing);
   }
 
-  async #list(files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
+  /** Returns no files if one is missing. */
+  async #list(files: readonly ReadFile[]): Promise<InputFile[]> {
     try {
       return await fileSystem(this.#query.context).listFiles(files.map(({ path }) => escapeWildcards(path)));
-    } catch (cause) {
-      if (!VolleyError.is(cause, "FILE_NOT_FOUND")) throw cause;
-      if (files.length > 1) {
-        const half = files.length >> 1;
-        return [
-          ...(await this.#list(files.slice(0, half), onMissing)),
-          ...(await this.#list(files.slice(half), onMissing)),
-        ];
-      }
-      return [onMissing(files[0]!, cause)];
+    } catch (error) {
+      if (VolleyError.is(error, "FILE_NOT_FOUND")) return [];
+      throw error;
     }
   }
 
@@ -470,14 +516,15 @@ class FileReader implements SourceReader<unknown> {
   async #select(files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
     const listing = await listDirectory(this.#query.context, this.#settings, true);
     const pathToFile = new Map(listing.map((file) => [file.path, file]));
-    return files.map((file) => pathToFile.get(file.path) ?? onMissing(file));
+    const renamed = await findRenamed(listing, files);
+    return files.map((file) => renamed.get(file) ?? pathToFile.get(file.path) ?? onMissing(file));
   }
 
-  #skipMissing({ path }: ReadFile, cause?: unknown): undefined {
+  #skipMissing({ path }: ReadFile): undefined {
     const problem = `${path}, which belongs to an unfinished batch and has been removed`;
     if (!this.#settings.ignoreMissingFiles) {
       const advice = "Restore it, or skip it by giving fileSource the option ignoreMissingFiles: true";
-      throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`, { cause });
+      throw new VolleyError("FILE_NOT_FOUND", `fileSource cannot read ${problem}. ${advice}`);
     }
     this.#query.warn("STREAM_INPUT_SKIPPED", `skips ${problem}`);
   }
@@ -486,15 +533,17 @@ class FileReader implements SourceReader<unknown> {
   async #seekTo(offset: Offset): Promise<void> {
     const added: (readonly ReadFile[])[] = [];
     for (let name = offset; name !== this.#position; ) {
-      const { files, earlier, findings } = await this.#entry(name as string);
+      const { files, earlier, findings, renamed = [] } = await this.#entry(name as string);
       if (name === offset) this.#findings = findings;
-      added.push(files);
+      // The renames came first, and a compacted entry has their result.
+      added.push(files, typeof earlier === "string" ? renamed : []);
       if (typeof earlier !== "string") {
         this.#seen = new Map(earlier.map((file) => [file.path, file]));
         break;
       }
       name = earlier;
     }
+    if (added.length > 0) this.#renamed = [];
     for (const file of added.reverse().flat()) this.#seen.set(file.path, file);
     this.#position = offset;
     this.#lastRead = undefined;
@@ -517,15 +566,6 @@ function readsLines({ format, readerOptions }: Settings): boolean {
 
 function withStart(file: ReadFile, continues: ReadFile["continues"]): ReadFile {
   return continues === undefined ? file : { ...file, continues };
-}
-
-/** Returns the listed files that have another version than the logged ones with their paths. */
-function changedFiles(listed: readonly (InputFile | undefined)[], logged: readonly ReadFile[]): InputFile[] {
-  const pathToLogged = new Map(logged.map((file) => [file.path, file]));
-  return listed.flatMap((file) => {
-    const read = file && pathToLogged.get(file.path);
-    return file === undefined || read === undefined || isUntouched(file, read) ? [] : file;
-  });
 }
 
 function withReplacements<F extends { readonly path: string }>(files: readonly F[], replacements: readonly F[]): F[] {

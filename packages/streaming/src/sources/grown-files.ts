@@ -2,7 +2,7 @@
 
 import { open } from "node:fs/promises";
 import type { EncodingOptions, RDD, VolleyContext } from "volley";
-import { createSource, type FileRange, type InputFile, splitFiles } from "volley/extend";
+import { createSource, type FileRange, fileSystem, type InputFile, splitFiles } from "volley/extend";
 import { canonicalEncoding, hashContents, openText, readFileLines, type TextDecoding } from "volley/internal";
 import { sizeOf } from "./file-identity.js";
 
@@ -29,6 +29,18 @@ export async function firstNewLine(path: string, oldSize: number): Promise<numbe
   } finally {
     await handle.close();
   }
+}
+
+/** Whether a file has only got further lines since it had these `ReadFile.contents`. */
+export async function hasMoreLines(file: InputFile, contents: string | undefined): Promise<boolean> {
+  return (await hasGrown(file, contents)) && (await firstNewLine(file.path, sizeOf({ contents }))) !== undefined;
+}
+
+/** Returns the part of a file that has these `ReadFile.contents`. Tasks can read it even while the file grows. */
+export function loggedPart(context: VolleyContext, file: InputFile, contents: string | undefined): InputFile {
+  const hash = contents?.split(" ")[1];
+  if (hash === undefined || file.path.includes("://")) return file;
+  return fileSystem(context).prefixOf(file, sizeOf({ contents }), hash);
 }
 
 /** Like `textFile`, for files of which some have a `firstByte`. */

@@ -17,6 +17,7 @@ interface FilesParams {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
   readonly includeHidden?: boolean | undefined;
+  readonly listed?: ListOptions["listed"];
 }
 
 /** The cost added to each file's size when binaryFiles packs partitions (Spark's spark.files.openCostInBytes). */
@@ -31,8 +32,8 @@ function filesSource<P extends FilesParams>(
     facts: FILE_SOURCE_FACTS,
     countsAtRunTime: true,
     withParallelism: withDefaultSplits,
-    prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
-      tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false, ...list }),
+    prepare: ({ params: { paths, minPartitions, includeHidden, listed } }, tools) =>
+      tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false, ...list }),
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
     input: (node, partition, metadata) => ({
       kind: "splits",

@@ -3,6 +3,7 @@ import { FILE_SOURCE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import { type MinPartitions, withDefaultSplits } from "../../compiler/prepare-tools.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
+import type { InputFile } from "../../runtime/files/stored-files.js";
 import type { FileSplit } from "../../runtime/task/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
 import { singleByteDecoder } from "../../runtime/text/text-encodings.js";
@@ -11,6 +12,8 @@ export interface TextFileParams {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
   readonly includeHidden?: boolean | undefined;
+  /** See `ListOptions.listed`. */
+  readonly listed?: readonly InputFile[] | undefined;
 }
 
 /** A list of a few inputs is smaller than this. */
@@ -23,8 +26,8 @@ const COMMON = {
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withDefaultSplits,
-  prepare: ({ params: { paths, minPartitions, includeHidden } }, tools) =>
-    tools.listFiles(paths, { minPartitions, includeHidden, combineSmall: false }),
+  prepare: ({ params: { paths, minPartitions, includeHidden, listed } }, tools) =>
+    tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
   hasManyRows: (node, metadata) =>
     metadata
