@@ -292,6 +292,16 @@ describe("a file that has grown", () => {
     expect(await next()).toEqual(["4"]);
   });
 
+  it("is recognized if one listing has missed its new name", async () => {
+    const { inbox, path, next, append } = growing("app.log");
+    await append("1\n");
+    renameSync(path, join(inbox, ".moving"));
+    expect(await append("2\n")).toEqual(["2"]);
+    renameSync(join(inbox, ".moving"), `${path}.1`);
+    appendFileSync(`${path}.1`, "3\n");
+    expect([await next(), await next()]).toEqual([["3"], []]);
+  });
+
   it("may be rotated during an unfinished batch", async () => {
     const { path, next } = growing("app.log");
     const { sink, failing, batches } = storeByBatchId();

@@ -188,6 +188,8 @@ class FileReader implements SourceReader<unknown> {
   #seen = new Map<string, ReadFile>();
   /** The changes of `#seen` by renames that no entry up to `#position` has. */
   #renamed: readonly ReadFile[] = [];
+  /** The files that others have replaced in `#seen` since the last listing. */
+  #replaced: ReadFile[] = [];
   #hasWarnedOfSubdirectory = false;
   #position: Offset = null;
   /** The listing that `limitToAvailable` has fixed. */
@@ -215,7 +217,8 @@ class FileReader implements SourceReader<unknown> {
   async poll(start: Offset): Promise<Offset> {
     await this.#seekTo(start);
     const listing = this.#frozenListing ?? (await this.#listNew());
-    const renamed = recordsOfRenamed(await findRenamed(listing, this.#seen.values()));
+    const renamed = await recordsOfRenamed(listing, this.#seen, this.#replaced);
+    if (this.#frozenListing === undefined) this.#replaced = [];
     for (const file of renamed) this.#seen.set(file.path, file);
     this.#renamed = this.#renamed.concat(renamed);
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
@@ -544,7 +547,11 @@ class FileReader implements SourceReader<unknown> {
       name = earlier;
     }
     if (added.length > 0) this.#renamed = [];
-    for (const file of added.reverse().flat()) this.#seen.set(file.path, file);
+    for (const file of added.reverse().flat()) {
+      const former = this.#seen.get(file.path);
+      if (former !== undefined && former.inode !== file.inode) this.#replaced.push(former);
+      this.#seen.set(file.path, file);
+    }
     this.#position = offset;
     this.#lastRead = undefined;
     this.#pending = undefined;

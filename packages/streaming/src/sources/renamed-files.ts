@@ -25,10 +25,20 @@ export async function findRenamed(
   return renamed;
 }
 
-/** Returns the records that the log needs for these renames. Of two with one path, the later one counts. */
-export function recordsOfRenamed(renamed: ReadonlyMap<ReadFile, InputFile>): ReadFile[] {
+/**
+ * Returns the records that the log needs for the renames since the files were read. Of two with one path, the later one
+ * counts. `replaced` are the former files of paths in `seen`: a listing during a rotation can miss their new names.
+ */
+export async function recordsOfRenamed(
+  listing: readonly InputFile[],
+  seen: ReadonlyMap<string, ReadFile>,
+  replaced: readonly ReadFile[],
+): Promise<ReadFile[]> {
+  const known = new Set(replaced.length > 0 ? Array.from(seen.values(), ({ inode }) => inode) : []);
+  const renamed = await findRenamed(listing, [...replaced.filter(({ inode }) => !known.has(inode)), ...seen.values()]);
+  const left = [...renamed.keys()].filter((read) => seen.get(read.path) === read);
   return [
-    ...Array.from(renamed.keys(), (read) => ({ ...read, isRenamed: true })),
+    ...left.map((read) => ({ ...read, isRenamed: true })),
     ...Array.from(renamed, ([read, { path }]) => ({ ...read, path })),
   ];
 }
