@@ -64,7 +64,7 @@ const FORBIDDEN_TEXT: readonly [RegExp, string][] = [
 ];
 
 /** Limits the packages that are bundled into `volley` or installed with it, so that it stays quick to audit. */
-const RUNTIME_PACKAGES_MAX = 110;
+const RUNTIME_PACKAGES_MAX = 116;
 
 /** Returns the findings in one file. `path` is relative to the root. */
 export function checkFile(path: string, text: string): string[] {

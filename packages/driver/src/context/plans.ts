@@ -3,7 +3,7 @@
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Partitioner } from "@volley/engine/lineage/partitioner.js";
-import { findingsOf } from "@volley/engine/lineage/source-findings.js";
+import { sourcesWithFindings } from "@volley/engine/lineage/source-findings.js";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import { collect } from "@volley/engine/operators/actions/collect.js";
 import { PARTITIONER_BINDING, partitioningBindings } from "@volley/engine/operators/shuffle/partitioning.js";
@@ -71,7 +71,12 @@ export class Plans implements PlanServices {
   async explain(node: RddNode): Promise<string> {
     this.#parts.driver.assertRunning();
     const job = await this.#parts.runner.explain({ node, sink: collect(), site: new CallSite("explain") });
-    return explainJob(job, await findingsOf(node));
+    const sentences: string[] = [];
+    for (const [source, findings] of sourcesWithFindings(node)) {
+      const sentence = await findings();
+      if (sentence !== undefined) sentences.push(`${source.site}: ${sentence}`);
+    }
+    return explainJob(job, sentences);
   }
 
   async toDebugString(node: RddNode): Promise<string> {

@@ -11,14 +11,14 @@ export function setFindings(node: RddNode, findings: Findings): void {
   nodeToFindings.set(node, findings);
 }
 
-/** Returns a sentence for each source of a node that has findings. */
-export async function findingsOf(root: RddNode): Promise<string[]> {
-  const sentences: string[] = [];
+/** Returns each source of a node that can have findings. */
+export function sourcesWithFindings(root: RddNode): [RddNode, Findings][] {
+  const sources: [RddNode, Findings][] = [];
   const nodes = new Set([root]);
   for (const node of nodes) {
     for (const input of node.inputs) nodes.add(input);
-    const sentence = await nodeToFindings.get(node)?.();
-    if (sentence !== undefined) sentences.push(`${node.site}: ${sentence}`);
+    const findings = nodeToFindings.get(node);
+    if (findings !== undefined) sources.push([node, findings]);
   }
-  return sentences;
+  return sources;
 }
