@@ -16,6 +16,8 @@ export interface SampledColumn {
   readonly values: readonly string[];
   /** What the schema declares. Other columns only show the file's habits, unless their types are inferred. */
   readonly kind: "number" | "date" | undefined;
+  /** Whether the schema declares it as text. Its 1,2 may then be a list. */
+  readonly isText?: boolean | undefined;
 }
 
 /** @internal */
@@ -47,7 +49,11 @@ export function findFormats(
 ): Map<string, Finding> {
   const numbers = columns.flatMap((column) => (column.kind === "date" ? [] : (numbersOf(column, sep, options) ?? [])));
   const marks = new Set(numbers.flatMap(({ shows }) => shows ?? []));
-  for (const format of known.values()) if (typeof format !== "string") marks.add(format.decimal);
+  const knownMarks = [...known.values()].flatMap((format) => (typeof format === "string" ? [] : format.decimal));
+  for (const mark of knownMarks) marks.add(mark);
+  // A comma that only a column of text shows may be that of a list, which leaves both marks possible.
+  const provesComma = (column: Numbers) => column.shows === "," && (!column.isText || isAmount(column));
+  if (marks.has(",") && !knownMarks.includes(",") && !numbers.some(provesComma)) marks.add(".");
   const dates = columns.flatMap((column) => (column.kind === "number" ? [] : (datesOf(column) ?? [])));
   const stated = [options.dateFormat, options.timestampFormat];
   const settled = [...stated, ...known.values(), ...dates.map(({ formats }) => formats.length === 1 && formats[0])];
@@ -127,8 +133,12 @@ function numberFinding(
   if (!marks.has(".")) return withMark(",");
   // The file has both marks, so 1,2 may be a list.
   if (example === undefined) return isPlain ? undefined : withMark(",");
-  const isAmount = isDeclared || currency !== "" || values.some((value) => /\..*,/.test(value));
-  return shows === "," && isAmount ? withMark(",") : doubt;
+  return shows === "," && (isDeclared || isAmount({ currency, values })) ? withMark(",") : doubt;
+}
+
+/** Whether values with a comma cannot be lists. */
+function isAmount({ currency, values }: Pick<Numbers, "currency" | "values">): boolean {
+  return currency !== "" || values.some((value) => /\..*,/.test(value));
 }
 
 interface Dates extends SampledColumn {

@@ -59,7 +59,9 @@ export async function sampleCsv(
       details: { path },
     });
   });
-  return { formats, ...(description.isSepFound && { isSepFound: true }) };
+  // The formats of a stream belong to the separator with which they were first seen.
+  const { isSepFound } = known.formats.length > 0 ? known : description;
+  return { formats, ...(isSepFound && { isSepFound }) };
 }
 
 /** A schema of zod does not tell dates from timestamps, so a column takes the stated format that its values have. */
@@ -132,15 +134,17 @@ function valuesOf(
     }
   }
   const nameToKind = new Map(declared.map(({ name, kind }) => [name, kind === "other" ? undefined : kind]));
+  const textNames = new Set(declared.flatMap(({ name, kind }) => (kind === undefined ? name : [])));
   return Array.from(nameToValues, ([name, values]) => ({
     name,
     values: [...values].filter((value) => value !== nullValue && value !== ""),
     kind: nameToKind.get(name),
+    isText: textNames.has(name),
   }));
 }
 
 /**
- * Refuses a file with numbers such as 1.200 whose separator suggests another decimal mark than that of the sampled files.
+ * Refuses a file with numbers such as 1.200 or 1,200 whose separator suggests another decimal mark than that of the sampled files.
  *
  * @throws INVALID_DATA
  * @internal
@@ -155,8 +159,12 @@ export function requireSameDecimal(
   const isSuspect = own.quoting.sep === "," ? hasCommas : own.isSepFound && !hasCommas && !sampled.isSepFound;
   if (!isSuspect) return;
   const head = text.bytes.first(SAMPLE_BYTES / 2).toString("latin1", own.dataStart);
-  const [value] = /(?<![\d.])[1-9]\d{0,2}\.\d{3}(?![\d.])/.exec(head) ?? [];
-  if (value === undefined || (!hasCommas && !/\d,\d/.test(head))) return;
+  const withPoint = hasCommas || /\d,\d/.test(head) ? /(?<![\d.])[1-9]\d{0,2}\.\d{3}(?![\d.])/.exec(head) : null;
+  // Without a format of numbers, a comma makes a bad record anyway.
+  const hasFormat = sampled.formats.some(([, format]) => typeof format !== "string");
+  const comma = hasCommas ? /(?<=")-?[1-9]\d{0,2},\d{3}(?=")/ : /(?<![\d.,])[1-9]\d{0,2},\d{3}(?![\d.,])/;
+  const [value] = withPoint ?? (hasFormat ? comma.exec(head) : null) ?? [];
+  if (value === undefined) return;
   const message = `${path} has another separator than the first files, so its ${value} can be read in two ways. Read it separately, or pass decimal`;
   throw new VolleyError("INVALID_DATA", message, { details: { path } });
 }

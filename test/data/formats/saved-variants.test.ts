@@ -1,0 +1,63 @@
+/** Exports that are close to a clean file of another meaning give the right rows, or an error that names the cause. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { coalesce, SqlSession, tryToDate } from "volley/sql";
+import { fileSource, memorySink, readStream } from "volley/streaming";
+import { sharedContext } from "volley/testing";
+import { z } from "zod";
+import { temporaryDirectory } from "../../kit/marker-files.ts";
+
+const shared = sharedContext({ beforeAll, afterAll }, { master: "local[1]", warnings: {}, logLevel: "silent" });
+let session: SqlSession;
+beforeAll(async () => {
+  session = await SqlSession.create(shared.vc);
+});
+
+/** Returns a directory with one file for each text. */
+function save(strings: string | string[], extension = "csv"): string {
+  const directory = temporaryDirectory();
+  for (const [at, text] of [strings].flat().entries()) writeFileSync(join(directory, `${at}.${extension}`), text);
+  return directory;
+}
+
+const readers = (path: string, options = {}) => [
+  () => shared.vc.csvFile(path, options).collect(),
+  () => session.read.csv(path, options).collect(),
+];
+
+describe("a number with three digits after its mark", () => {
+  it.each([
+    ["id;n\n1;12,50\n", 'id,n\n2,"1,234"\n'],
+    ['id,n\n1,"1,234.50"\n', "id;n\n2;12,500\n"],
+  ])("does not take the mark of %j in a file with another separator", async (first, second) => {
+    const path = save([first, second]);
+    const schema = z.object({ n: z.number() });
+    for (const read of [...readers(path, { schema }), () => session.read.csv(path).collect()])
+      await expect(read()).rejects.toThrow("two ways");
+  });
+
+  it("does not take the mark of an earlier batch of a stream that had another separator", async () => {
+    const path = save('id,n\n1,"1,234.50"\n');
+    const checkpointLocation = temporaryDirectory();
+    const run = async () => {
+      const source = fileSource(path, { format: "csv", schema: z.object({ n: z.number() }) });
+      const options = { sink: memorySink<unknown>(), checkpointLocation, trigger: { availableNow: true } } as const;
+      await (await readStream(shared.vc, source).writeStream(options)).awaitTermination();
+    };
+    await run();
+    writeFileSync(join(path, "1.csv"), "id;n\n2;12,500\n");
+    await expect(run()).rejects.toThrow("two ways");
+  });
+
+  it("does not become a thousand because of a list that is declared as text", async () => {
+    const lists = save("tags\tweight\n1,2\t1.200\n3,4\t2.125\n", "tsv");
+    const schema = z.object({ tags: z.string(), weight: z.number() });
+    for (const read of readers(lists, { schema })) await expect(read()).rejects.toThrow('decimal: "."');
+    for (const read of readers(lists, { schema, decimal: "." }))
+      expect(await read()).toMatchObject([{ weight: 1.2 }, { weight: 2.125 }]);
+    for (const read of readers(save("tags;weight\n1.234,50;1.200\n"), { schema }))
+      expect(await read()).toMatchObject([{ weight: 1200 }]);
+  });
+});
