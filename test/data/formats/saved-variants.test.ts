@@ -61,3 +61,16 @@ describe("a number with three digits after its mark", () => {
       expect(await read()).toMatchObject([{ weight: 1200 }]);
   });
 });
+
+describe("a header with a comma and a semicolon", () => {
+  it.each(["R1;12,50\r\nR2;3,25\r\n", "R1;12,50\r\nR2;3\r\n"])("is split at the semicolon above %j", async (rows) => {
+    expect(await session.read.csv(save(`ref;amount, EUR\r\n${rows}`)).first()).toEqual({
+      ref: "R1",
+      "amount, EUR": 12.5,
+    });
+  });
+
+  it.each(["id,a;b\n1,2;3\n", "id, a;b\n1, 2;3\n"])("keeps the comma in %j", async (text) => {
+    expect(Object.keys(await shared.vc.csvFile(save(text)).first())).toEqual(["id", "a;b"]);
+  });
+});

@@ -144,15 +144,28 @@ function findDeclared(
   return undefined;
 }
 
-/** A header that has the usual separator keeps it. */
+/** A header that has the usual separator keeps it, unless that is only a comma inside a name. */
 function guessSeparator(records: ReadRecords, usualSep: string, quote: string): string {
   const [header] = records(usualSep, 1);
   const unquoted = (header?.text ?? "").split(quote || "\n").filter((_, index) => index % 2 === 0);
   const delimitersToGuess = SEPARATORS.filter((sep) => unquoted.some((part) => part.includes(sep)));
-  if (delimitersToGuess.length === 0 || delimitersToGuess.includes(usualSep)) return usualSep;
+  if (delimitersToGuess.length === 0) return usualSep;
+  if (delimitersToGuess.includes(usualSep)) {
+    const isProse = usualSep === "," && !unquoted.some((part) => /,(?! )/.test(part));
+    return (isProse && delimitersToGuess.find((sep) => sep !== "," && fitsBetterThanComma(records, sep))) || usualSep;
+  }
   const lines = records(delimitersToGuess[0] as string, SEARCHED_RECORDS).map(({ text }) => text);
   const { meta, errors } = Papa.parse(lines.join("\n"), { delimitersToGuess, newline: "\n", quoteChar: quote || "\0" });
   return errors.some(({ code }) => code === "UndetectableDelimiter") ? usualSep : meta.delimiter;
+}
+
+/** Whether a separator makes a table, whereas commas make none or only cut decimals off. */
+function fitsBetterThanComma(records: ReadRecords, sep: string): boolean {
+  const isTable = (rows: readonly LeadingRecord[]) =>
+    rows.length > 1 && rows.every(({ fields }) => fields.length === rows[0]?.fields.length);
+  const byComma = records(",", SEARCHED_RECORDS);
+  const cutsDecimals = byComma.slice(1).every(({ text }) => !/(?<!\d),|,(?!\d)/.test(text));
+  return isTable(records(sep, SEARCHED_RECORDS)) && (cutsDecimals || !isTable(byComma));
 }
 
 function requireUtf8({ start, end, text: line }: LeadingRecord, text: OpenText, { path }: InputFile): void {
