@@ -74,3 +74,19 @@ describe("a header with a comma and a semicolon", () => {
     expect(Object.keys(await shared.vc.csvFile(save(text)).first())).toEqual(["id", "a;b"]);
   });
 });
+
+describe("a row with empty cells directly above a row of text", () => {
+  it.each(["Account,DE12,", "Details,,Values"])("is a title if the text names numbers: %s", async (title) => {
+    const path = save(`${title}\nref,city,amount\nR1,Bonn,12.5\nR2,Graz,3\n`);
+    for (const read of readers(path)) await expect(read()).rejects.toThrow(/title above the header.*skip: 1/);
+    for (const read of readers(path, { skip: 1 })) expect(await read()).toMatchObject([{ ref: "R1" }, { ref: "R2" }]);
+  });
+
+  it.each([
+    "ref,,amount\nR,Bonn,NA\nS,Graz,3\nT,Linz,4\n",
+    "ref,city,\nR,Bonn,x\nS,Graz,y\nT,Linz,z\n",
+    "ref,,note\n\nR,Bonn,x\nS,Graz,y\nT,Linz,z\n",
+  ])("is the header of %j", async (text) => {
+    for (const read of readers(save(text))) expect(await read()).toHaveLength(3);
+  });
+});

@@ -6,7 +6,8 @@ import { isEmptyRow, type ReadRecords, SEARCHED_RECORDS } from "./leading-record
 
 type Row = ReturnType<ReadRecords>[number];
 
-const hasNumber = ({ fields }: Row) => fields.some((field) => /^[\s\p{Sc}(+-]*\d[\d\s.,:/)\p{Sc}-]*$/u.test(field));
+const isNumber = (field = "") => /^[\s\p{Sc}(+-]*\d[\d\s.,:/)\p{Sc}-]*$/u.test(field);
+const hasNumber = ({ fields }: Row) => fields.some(isNumber);
 const filledCount = ({ fields }: Row) => fields.filter((field) => field !== "").length;
 
 /**
@@ -17,7 +18,13 @@ export function refuseTitle(first: Row, seps: readonly string[], records: ReadRe
   const [ownSep = ","] = seps;
   const second = records(ownSep, 2).find(({ row }) => row > first.row);
   const { length } = first.fields;
-  if (length > 1 && first.fields.at(-1) !== "" && (second === undefined || second.fields.length === length)) return;
+  if (length > 1 && first.fields.at(-1) !== "" && (second === undefined || second.fields.length === length)) {
+    // The names of groups of columns have empty cells between them.
+    if (second === undefined || hasAllNames(first)) return;
+    const below = records(ownSep, SEARCHED_RECORDS).filter(({ row }) => row > second.row);
+    if (namesNumbers(second, below)) throw titleError(first, second.row, path);
+    return;
+  }
   for (const sep of seps) {
     const rows = records(sep, SEARCHED_RECORDS).filter(({ row }) => row >= first.row);
     const header = headerBelow(rows, sep === ownSep);
@@ -30,7 +37,7 @@ export function refuseTitle(first: Row, seps: readonly string[], records: ReadRe
   }
 }
 
-/** Finds a record of names that is wider than all above it, and that is set apart from them. */
+/** Finds a record of names that is wider than all above it, and that is set apart from them or stands above numbers. */
 function headerBelow(rows: readonly Row[], hasOwnSep: boolean): Row | undefined {
   const widest = Math.max(...rows.map(filledCount));
   const index = rows.findIndex((row) => filledCount(row) === widest);
@@ -40,7 +47,21 @@ function headerBelow(rows: readonly Row[], hasOwnSep: boolean): Row | undefined 
   // Otherwise, this is a column of lists.
   if (!hasOwnSep) return widest > 2 && below.every((row) => hasNumber(row) || isEmptyRow(row)) ? header : undefined;
   const isAfterGap = isEmptyRow(above) || header.row > above.row + 1;
-  return isAfterGap || rows[0]?.fields.length !== header.fields.length ? header : undefined;
+  if (isAfterGap || rows[0]?.fields.length !== header.fields.length) return header;
+  return rows.slice(0, index).some(hasAllNames) || !namesNumbers(header, below) ? undefined : header;
+}
+
+/** Programs leave the first name empty for an index. */
+function hasAllNames({ fields }: Row): boolean {
+  return !fields.includes("", 1);
+}
+
+/** Whether a record has distinct names, of which one stands above nothing but numbers. */
+function namesNumbers({ fields }: Row, below: readonly Row[]): boolean {
+  const rows = below.filter((row) => !isEmptyRow(row));
+  if (rows.length < 2 || new Set(fields).size < fields.length) return false;
+  const isName = (field: string) => /\p{L}/u.test(field) && !/^(#.*|n\/?a|null|none|nan|\\N)$/i.test(field);
+  return fields.every(isName) && fields.some((_, at) => rows.every((row) => isNumber(row.fields[at])));
 }
 
 function titleError({ text }: Row, skip: number, path: string): VolleyError {
