@@ -90,3 +90,15 @@ describe("a row with empty cells directly above a row of text", () => {
     for (const read of readers(save(text))) expect(await read()).toHaveLength(3);
   });
 });
+
+describe("a row of totals", () => {
+  it.each(["Total;15,50;115,50", "Gesamtsumme;15,50;", "Total EUR;15,50;"])("is refused: %s", async (totals) => {
+    const path = save(`ref;amount;balance\r\nR1;10,50;110,50\r\nR2;5,00;115,50\r\n${totals}\r\n`);
+    for (const read of readers(path)) await expect(read()).rejects.toThrow("footer: 1");
+    for (const read of readers(path, { footer: 1 })) expect(await read()).toHaveLength(2);
+  });
+
+  it.each(["3,Total,70", "3,Total Energies,70", "3,Summer,30"])("is not %s", async (last) => {
+    for (const read of readers(save(`id,name,n\n1,Shell,10\n2,BP,20\n${last}\n`))) expect(await read()).toHaveLength(3);
+  });
+});

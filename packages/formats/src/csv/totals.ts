@@ -13,7 +13,9 @@ import { numberParser } from "./number-formats.js";
 /** Only a file of at most this size is checked. */
 const CHECKED_BYTES_MAX = 1 << 20;
 const LABEL = /^\s*(grand\s+)?(totals?|sum|summe|gesamt)\s*:?\s*$/i;
-const MAY_HAVE_LABEL = /total|sum|gesamt/i;
+/** Such as "Total EUR" or "Gesamtsumme". It may also be a name, so it counts only beside a sum of several numbers. */
+const LONGER_LABEL = /^\s*(grand\s+)?(total[es]?|totaal|sum|summe|gesamt(summe|betrag|ergebnis)?|insgesamt)\b/i;
+const MAY_HAVE_LABEL = /tota|sum|gesamt/i;
 const PARSERS = ([".", ","] as const).map((decimal) => numberParser({ decimal, currency: null }));
 
 /**
@@ -35,18 +37,28 @@ export function refuseTotals(
   if (all.length === CHECKED_BYTES_MAX || !MAY_HAVE_LABEL.test(lastLine.toString("latin1"))) return;
   const records = [...csvRecords(decodeBytes(rows, text), quoting)].filter((record) => !isEmptyRow(record));
   const last = records.pop();
-  const labelAt = last?.fields.findIndex((field) => LABEL.test(field)) ?? -1;
-  if (last === undefined || labelAt < 0 || records.some(({ fields }) => fields.some((field) => LABEL.test(field))))
-    return;
+  const label = last?.fields.find((field) => LONGER_LABEL.test(field));
+  if (last === undefined || label === undefined) return;
+  if (records.some(({ fields }) => fields.some((field) => field === label || LABEL.test(field)))) return;
+  const labelAt = last.fields.indexOf(label);
   if (rejected.some(({ name, kind }) => name === names[labelAt] && kind !== undefined)) return;
   const totals = [...last.fields.entries()].filter(([, field]) => /\d/.test(field));
   const columnOf = (at: number) => records.map(({ fields }) => fields[at] ?? "");
-  if (totals.length === 0 || !totals.every(([at, total]) => isSum(total, columnOf(at)))) return;
+  const sums = totals.filter(([at, total]) => isSum(total, columnOf(at)));
+  const hasOnlySums = LABEL.test(label) && sums.length > 0 && sums.length === totals.length;
+  // Beside a sum, the row may have a balance, a date or an average.
+  const addsSeveral = sums.some(([at]) => isSumOfSeveral(columnOf(at), last.fields[at] as string));
+  if (!hasOnlySums && !addsSeveral) return;
   throw new VolleyError(
     "INVALID_DATA",
     `${file.path} ends with a row of totals: ${showValue(last.text)}. To leave it out, pass footer: 1. To read it as a row, pass footer: 0`,
     { details: { path: file.path } },
   );
+}
+
+/** Small whole numbers may add up without being a total: in a column of ids, 3 follows 1 and 2. */
+function isSumOfSeveral(values: readonly string[], total: string): boolean {
+  return values.filter((value) => /[1-9]/.test(value)).length > 1 && /[1-9]\D*\d/.test(total);
 }
 
 /** A spreadsheet shows rounded numbers, but adds the exact ones. */
