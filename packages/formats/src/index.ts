@@ -31,7 +31,7 @@ export { type CsvRecord, csvRecords, hasFieldCount, type Quoting } from "./csv/c
 /** @internal */
 export { csvStart, FORMULA_START } from "./csv/csv-writer.js";
 /** @internal */
-export { hasTime } from "./csv/date-formats.js";
+export { dateFormatsOf, hasTime } from "./csv/date-formats.js";
 /** @internal */
 export {
   type CsvDescription,

@@ -102,3 +102,32 @@ describe("a row of totals", () => {
     for (const read of readers(save(`id,name,n\n1,Shell,10\n2,BP,20\n${last}\n`))) expect(await read()).toHaveLength(3);
   });
 });
+
+describe("an inferred column that stays text", () => {
+  const column = (values: string[]) => save(`id,v\n${values.map((value, at) => `${at},"${value}"\n`).join("")}`);
+
+  it.each([
+    [["1,234.50", "99.00", "n/a"], "n/a"],
+    [["$1,234.50", "$99.00", " $-   "], " $-   "],
+    [["10/15/2024", "9/30/2024", "n/a"], "n/a"],
+  ])("does not sort %j until nullValue is passed", async (values, nullValue) => {
+    const path = column(values);
+    expect(await session.read.csv(path).count()).toBe(3);
+    await expect(session.read.csv(path).orderBy("v").collect()).rejects.toThrow(`nullValue: "${nullValue}"`);
+    const sorted = session.sql`select id from ${session.read.csv(path, { nullValue })} where v is not null order by v`;
+    expect(await sorted.collect()).toEqual([{ id: 1 }, { id: 0 }]);
+  });
+
+  it("does not sort dates of which only some have a time", async () => {
+    const rows = session.read.csv(column(["9/30/2024 14:05", "10/1/2024"]));
+    await expect(rows.orderBy("v").collect()).rejects.toThrow(/no common format.*tryToDate/);
+    const days = rows.withColumn("day", (c) =>
+      coalesce(tryToDate(c["v"]!, "M/d/yyyy H:mm"), tryToDate(c["v"]!, "M/d/yyyy")),
+    );
+    expect(await days.orderBy("day").collect()).toMatchObject([{ id: 0 }, { id: 1 }]);
+  });
+
+  it.each([[["612 345 678", "99 111 222", "n/a"]], [["1.10.2", "1.9.0", "n/a"]]])("sorts %j", async (values) => {
+    expect(await session.read.csv(column(values)).orderBy("v").first()).toMatchObject({ id: 0 });
+  });
+});

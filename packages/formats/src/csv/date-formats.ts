@@ -65,7 +65,7 @@ const DAYS = [
 const TIMES = ["", " %H:%M", " %H:%M:%S", " %I:%M %p", " %I:%M:%S %p"];
 const MAY_BE_DATE = /^(?:\d\d?[ ./-]\w+[ ./-]\d{4}|\d{4}\/\d\d?\/\d\d?|[a-z]+ \d\d?,? \d{4})(?: \d\d?:.{2,8})?$/i;
 
-/** Returns the usual formats that a text has. Two of them differ in the order of the day and the month. */
+/** Returns the usual formats that a text has. Two of them differ in the order of the day and the month. @internal */
 export function dateFormatsOf(text: string): string[] {
   if (!MAY_BE_DATE.test(text)) return [];
   const formats = DAYS.flatMap((day) => TIMES.map((time) => day + time));

@@ -21,6 +21,7 @@ import { SKIP_ADVICE } from "../task/text-file.js";
 import { isMisreadInFormat } from "../types/misread-text.js";
 import { INSTANT, type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import { inferText, TEXT } from "./infer-text.js";
+import { misorderedText } from "./misordered-text.js";
 import { type Action, warn } from "./table.js";
 import { linesAbove, type Sample } from "./text-samples.js";
 
@@ -32,8 +33,6 @@ interface CsvInference extends Pick<CsvLayout, "header" | "nullValue" | "formats
 }
 
 const CAST_ADVICE = "To compare the values as numbers, cast them or pass a schema";
-/** A number with a unit, such as 12% or 3 kg, or with one of several currencies. */
-const QUANTITY = /^\p{Sc}? ?(-?\d+(?:[.,]\d+)?) ?(?:[%\p{Sc}]| [\p{L}\u00b0]{1,3})?$/u;
 
 /** @throws FILE_DAMAGED for an irregular record, unless those are to be skipped */
 export async function inferCsvColumns(
@@ -122,23 +121,8 @@ async function plainColumn(
   const type = await columnType(name, values, settings, action);
   // A stated format of dates has ended the doubt.
   if (doubt !== undefined && !/^(DATE|TIMESTAMP)/.test(type.id)) return { name, type: TEXT, written: { doubt } };
-  const misordered = type === TEXT ? misorderedQuantities(values) : undefined;
+  const misordered = type === TEXT ? misorderedText(values) : undefined;
   return misordered === undefined ? { name, type } : { name, type, written: { doubt: misordered } };
-}
-
-/** Says why a column of quantities is text, if the order of that text is seen to be another than theirs. */
-function misorderedQuantities(values: readonly string[]): string | undefined {
-  const isPlaceholder = (value: string) => /^(#.*|n\/?a|null|none|nan|\\N|[-?.])$/i.test(value);
-  const example = values.find((value) => isPlaceholder(value) || !/^[\d.,-]*$/.test(value));
-  if (example === undefined || !values.every((value) => QUANTITY.test(value) || isPlaceholder(value))) return undefined;
-  const sorted = values.filter((value) => !isPlaceholder(value)).sort();
-  const numbers = sorted.map((value) => Number(QUANTITY.exec(value)?.[1]?.replace(",", ".")));
-  const at = numbers.findIndex((number, index) => index > 0 && number < (numbers[index - 1] as number));
-  if (at < 0) return undefined;
-  const remedy = isPlaceholder(example)
-    ? `If it is a missing value, pass nullValue: ${showValue(example)}`
-    : "Extract the number, and cast it";
-  return `${showValue(example)} is not a number, and as text ${showValue(sorted[at])} is greater than ${showValue(sorted[at - 1])}. ${remedy}`;
 }
 
 async function columnType(name: string, values: string[], { formats }: CsvInference, action: Action): Promise<SqlType> {
