@@ -131,3 +131,16 @@ describe("an inferred column that stays text", () => {
     expect(await session.read.csv(column(values)).orderBy("v").first()).toMatchObject({ id: 0 });
   });
 });
+
+describe("JSON", () => {
+  it("may have an object on several lines without indentation", async () => {
+    const path = save('{\n"a": 1\n}\n', "json");
+    expect(await shared.vc.jsonFile(path).collect()).toEqual([{ a: 1 }]);
+    expect(await session.read.json(path).collect()).toEqual([{ a: 1 }]);
+  });
+
+  it("names the line that stands above an array", async () => {
+    const path = save(`// exported\n${JSON.stringify([{ a: 1 }], null, 2)}`, "json");
+    await expect(session.read.json(path).collect()).rejects.toThrow('"// exported"');
+  });
+});

@@ -12,7 +12,7 @@ export type JsonShape = "lines" | "array" | "values";
 const START_BYTES = 256;
 /** A first line that is longer is taken for the whole file. */
 const FIRST_LINE_BYTES_MAX = 1 << 20;
-const INDENTED_OBJECT = /^\s*\{\s*[\r\n]\s+"/;
+const INDENTED_OBJECT = /^\s*\{\s*[\r\n]\s*"/;
 const ARRAY_OF_OBJECTS = /^\s*\[\s*(\{|\]\s*$)/;
 const INDENTED_ARRAY = /^\s*\[\s*[\r\n]/;
 

@@ -54,9 +54,11 @@ class Shape {
 
 export class JsonInference {
   readonly #root = new Shape();
+  #firstLine = "";
 
   /** A line that is not valid JSON is left to the scan, which reports it. */
   addLine(line: string): void {
+    this.#firstLine ||= line.trim();
     const open: { readonly shape: Shape; readonly item?: Shape }[] = [];
     let next = this.#root;
     for (const token of line.match(TOKEN) ?? []) {
@@ -78,7 +80,10 @@ export class JsonInference {
   columns(path: string, warn: (message: string) => void): readonly Field[] {
     const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
     const { fields = new Map<string, Shape>() } = this.#root;
-    if (fields.size === 0) throw invalid("has no JSON object with a field, from which to infer the columns");
+    if (fields.size === 0) {
+      const start = this.#firstLine === "" ? "" : `. Its first line is ${showValue(this.#firstLine)}`;
+      throw invalid(`has no JSON object with a field, from which to infer the columns${start}`);
+    }
     if (fields.size > COLUMNS_MAX)
       throw invalid(`has records with ${fields.size} different fields. Pass a schema, which names the fields to read`);
     let widest: { readonly path: string; readonly size: number } | undefined;
