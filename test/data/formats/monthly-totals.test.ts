@@ -21,3 +21,14 @@ it.each(Object.entries(SAVED))("%s has the same total per month", async (name, c
   const rows = [...result.stdout.matchAll(/\| (\d+) +\| (\S+)/g)].map((match) => match.slice(1).map(Number));
   expect(rows).toEqual(TOTALS);
 });
+
+it("gives each of two tables its own title", async () => {
+  const directory = temporaryDirectory();
+  writeFileSync(join(directory, "a.csv"), "Bank A\nMarch\n\nid,n\n1,2\n");
+  writeFileSync(join(directory, "b.csv"), "Bank B\n\nid,n\n1,30\n2,400\n");
+  const tables = ["a", "b"].flatMap((name) => ["--table", `${name}=${join(directory, name)}.csv`]);
+  const query = "select sum(n) as n from (from a union all from b)";
+  const run = (...flags: string[]) => runVolley(["sql", query, ...tables, "--master", "local[1]", ...flags]);
+  expect((await run("--skip", "3")).stderr).toContain("write a=3 or b=3");
+  expect((await run("--skip", "a=3", "--skip", "b=2")).stdout).toContain("| 432 |");
+});

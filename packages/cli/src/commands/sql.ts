@@ -2,15 +2,18 @@ import { readFile } from "node:fs/promises";
 import { Command, InvalidArgumentError } from "commander";
 import { VolleyContext, VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import type { CsvOptions, SqlSession } from "volley/sql";
+import type { CsvOptions, DataFrame, SqlSession } from "volley/sql";
 import { masterOption, positiveInteger } from "../options.js";
+import { optionsOfTable, type TableFlags } from "./table-flags.js";
+
+type Format = "csv" | "json" | "parquet" | "delta" | "iceberg";
 
 interface NamedPath {
   readonly name: string;
   readonly path: string;
 }
 
-interface Flags extends CsvOptions {
+interface Flags extends Omit<CsvOptions, keyof TableFlags>, TableFlags {
   readonly table?: readonly NamedPath[];
   readonly catalog?: readonly NamedPath[];
   readonly warehouse?: string;
@@ -34,16 +37,24 @@ export function sqlCommand(): Command {
     .option("--quote <character>", 'CSV: the quote character, or "" for none')
     .option("--escape <character>", "CSV: the character before a quote inside a quoted field")
     .option("--null-value <text>", "CSV: the text of a null value")
-    .option("--skip <rows>", "CSV: the number of rows above the header", Number)
-    .option("--footer <lines>", "CSV: the number of lines at the end that are no rows, such as totals", Number)
-    .option("--decimal <mark>", 'CSV: the decimal mark of numbers, "." or ","')
-    .option("--date-format <format>", "CSV: the strptime format of dates, such as %m/%d/%Y")
-    .option("--timestamp-format <format>", "CSV: the strptime format of timestamps")
+    .option("--skip <rows>", "CSV: the number of rows above the header", addValue)
+    .option("--footer <lines>", "CSV: the number of lines at the end that are no rows, such as totals", addValue)
+    .option("--decimal <mark>", 'CSV: the decimal mark of numbers, "." or ","', addValue)
+    .option("--date-format <format>", "CSV: the strptime format of dates, such as %m/%d/%Y", addValue)
+    .option("--timestamp-format <format>", "CSV: the strptime format of timestamps", addValue)
     .option("--multi-line", "JSON: values may span lines, and the elements of arrays are rows")
     .option("--no-multi-line", "JSON: each line is a row")
     .option("--encoding <name>", "CSV and JSON: the encoding, such as windows-1252 (default: UTF-8)")
     .addOption(masterOption())
+    .addHelpText(
+      "after",
+      "\nWith several CSV tables, write --skip, --footer, --decimal and the formats as table=value.",
+    )
     .action(runQuery);
+}
+
+function addValue(text: string, earlier: readonly string[] = []): string[] {
+  return [...earlier, text];
 }
 
 /** Matches the advice of a reader's error, such as `dateFormat: "%d.%m.%Y"`. */
@@ -62,14 +73,22 @@ function addPath(text: string, earlier: readonly NamedPath[] = []): NamedPath[] 
 }
 
 async function runQuery(query: string, flags: Flags): Promise<void> {
-  const { table: tables = [], catalog = [], limit, master, warehouse, ...csv } = flags;
+  const { table: tables = [], catalog = [], limit, master, warehouse, ...reading } = flags;
+  const { skip, footer, decimal, dateFormat, timestampFormat, ...shared } = reading;
   const catalogs = Object.fromEntries(catalog.map(({ name, path }) => [name, path]));
   const script = warehouse === undefined && catalog.length === 0 ? undefined : await readScript(query);
   const { SqlSession } = await import("volley/sql");
   const vc = await VolleyContext.create({ master, appName: "volley sql" });
   try {
     const session = await SqlSession.create(vc, { warehouse, catalogs });
-    for (const { name, path } of tables) (await readTable(vc, session, path, csv)).createOrReplaceTempView(name);
+    const found = await Promise.all(
+      tables.map(async (table) => ({ ...table, format: await formatOf(vc, table.path) })),
+    );
+    const csvNames = found.filter(({ format }) => format === "csv").map(({ name }) => name);
+    for (const { name, path, format } of found) {
+      const own = optionsOfTable({ skip, footer, decimal, dateFormat, timestampFormat }, name, csvNames);
+      readTable(session, format, path, { ...shared, ...own }).createOrReplaceTempView(name);
+    }
     if (script === undefined) return await session.sql(query).show(limit);
     for (const { text, line, isQuery } of SqlSession.statementsOf(script)) {
       try {
@@ -100,8 +119,8 @@ async function readScript(path: string): Promise<string> {
 }
 
 /** Chooses the format by the extension of the first file, because the path may be a directory or a glob. */
-async function readTable(vc: VolleyContext, session: SqlSession, path: string, csv: CsvOptions) {
-  if (path.endsWith(".metadata.json")) return session.read.iceberg(path);
+async function formatOf(vc: VolleyContext, path: string): Promise<Format> {
+  if (path.endsWith(".metadata.json")) return "iceberg";
   const { fileSystem } = await import("volley/extend");
   let first: InputFile | undefined;
   try {
@@ -109,7 +128,7 @@ async function readTable(vc: VolleyContext, session: SqlSession, path: string, c
   } catch (error) {
     const hasLog =
       VolleyError.is(error, "FILE_UNSUPPORTED") && (await fileSystem(vc).directory(path).list("_delta_log")).length > 0;
-    if (hasLog) return session.read.delta(path);
+    if (hasLog) return "delta";
     throw error;
   }
   const extension = /\.(csv|tsv|txt|json|jsonl|ndjson|parquet)(\.\w+)?$/i.exec(first?.path ?? path)?.[1]?.toLowerCase();
@@ -120,7 +139,13 @@ async function readTable(vc: VolleyContext, session: SqlSession, path: string, c
       `the format of ${first?.path ?? path} is unknown; use files named ${expected}`,
     );
   }
-  if (extension === "parquet") return session.read.parquet(path);
-  if (extension.includes("json")) return session.read.json(path, { encoding: csv.encoding, multiLine: csv.multiLine });
-  return session.read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") });
+  if (extension === "parquet") return "parquet";
+  return extension.includes("json") ? "json" : "csv";
+}
+
+function readTable({ read }: SqlSession, format: Format, path: string, csv: CsvOptions): DataFrame {
+  if (format === "csv") return read.csv(path, { ...csv, sep: csv.sep?.replace("\\t", "\t") });
+  if (format === "json") return read.json(path, { encoding: csv.encoding, multiLine: csv.multiLine });
+  if (format === "parquet") return read.parquet(path);
+  return format === "delta" ? read.delta(path) : read.iceberg(path);
 }
