@@ -97,6 +97,7 @@ export const COMMANDS = {
         "run bench/sql/insert-casts.ts",
       ),
       deduplication: command("the cost of keeping the same rows among ties", "run bench/sql/deduplication.ts"),
+      "wide-files": command("CSV with thousands of columns, against DuckDB", "run bench/sql/wide-files.ts"),
       "spark-functions": command("typed SQL functions against DuckDB's", "run bench/sql/spark-functions.ts"),
     }),
     streaming: withParts({

@@ -38,5 +38,7 @@ it.each([
   const sources = globSync("packages/*/src/**/*.ts", { cwd: ROOT, ignore: "**/*.test.ts" }).map(read);
   const imports = sources.flatMap((source) => source.match(new RegExp(`\\{[^{}]*\\} from "${specifier}"`, "g")) ?? []);
   const imported = new Set(imports.join().match(/\w+/g));
+  // The guide's source of CSV uses this one. Volley's own reader finds the dialect of each file, so it calls `alignRanges`.
+  imported.add("alignCsvRanges");
   expect(namesOf(entry).filter((name) => !imported.has(name))).toEqual([]);
 });

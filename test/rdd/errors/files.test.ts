@@ -67,11 +67,12 @@ errorSuite("files", FILE, (rejects) => {
       { code: "FILE_UNREADABLE", says: /secret\.txt.*(permission|EACCES)/is },
       (vc) => vc.textFile(at("secret.txt")).count(),
     );
-  rejects("UTF-16 read as lines", { code: "FILE_NOT_TEXT", says: /wide\.txt is UTF-16.*binaryFiles/s }, (vc) =>
-    vc.textFile(at("wide.txt")).collect(),
+  const wrongEncoding = { code: "FILE_NOT_TEXT", says: /wide\.txt is UTF-16LE, not WINDOWS-1252/ } as const;
+  rejects("UTF-16 read as lines of another encoding", wrongEncoding, (vc) =>
+    vc.textFile(at("wide.txt"), { encoding: "windows-1252" }).collect(),
   );
-  rejects("UTF-16 read as a whole file", { code: "FILE_NOT_TEXT", says: /wide\.txt is UTF-16/ }, (vc) =>
-    vc.wholeTextFiles(at("wide.txt")).collect(),
+  rejects("UTF-16 read as a whole file of another encoding", wrongEncoding, (vc) =>
+    vc.wholeTextFiles(at("wide.txt"), { encoding: "windows-1252" }).collect(),
   );
   rejects("a truncated gz file", { code: "FILE_DAMAGED", says: /broken\.gz/ }, (vc) =>
     vc.textFile(at("broken.gz")).collect(),
