@@ -18,8 +18,8 @@ const filesOf = (pattern: RegExp) => readdirSync(DATA).filter((name) => pattern.
 function kindOfTexts(texts: readonly string[]): ColumnKind {
   const all = (pattern: RegExp) => texts.length > 0 && texts.every((text) => pattern.test(text));
   if (all(/^(true|false)$/i)) return "boolean";
-  if (all(/^\d{4}-\d\d-\d\d$/)) return "date";
-  if (all(/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d$/)) return "timestamp";
+  if (all(/^\d{4}-\d\d-\d\d$/) || all(/^[A-Z][a-z]{2} \d\d? \d{4}$/)) return "date";
+  if (all(/^\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d$/)) return "timestamp";
   const areDistinct = new Set(texts.map((text) => (Object.is(+text, -0) ? "-0" : +text))).size === new Set(texts).size;
   if (!areDistinct || !all(/^-?(0|[1-9]\d*)?(\.\d+)?(e[+-]?\d+)?$/i)) return "text";
   return all(/^-?\d+$/) ? "integer" : "number";
@@ -28,7 +28,7 @@ function kindOfTexts(texts: readonly string[]): ColumnKind {
 function valueOfText(text: string, kind: ColumnKind): unknown {
   if (text === "") return null;
   if (kind === "boolean") return text.toLowerCase() === "true";
-  if (kind === "date") return new Date(text);
+  if (kind === "date") return new Date(text.includes("-") ? text : `${text} UTC`);
   if (kind === "timestamp") return new Date(`${text}Z`);
   return kind === "text" ? text : Number(text);
 }
