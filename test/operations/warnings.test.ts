@@ -123,10 +123,11 @@ describe.each(MASTERS)("the strict context of volley/testing on %s", (master) =>
     }
   });
 
-  it("fails each query of a file that seems to have another separator", async () => {
+  it("fails each query of a file whose header has another order than its schema", async () => {
     const path = newPath();
-    writeFileSync(path, "a;b\n1;2\n");
-    const frame = (await SqlSession.create(shared.vc)).read.csv(path, { header: true });
+    writeFileSync(path, "a,b\n1,2\n");
+    const { read } = await SqlSession.create(shared.vc);
+    const frame = read.csv(path, { schema: { b: "int", a: "int" }, enforceSchema: true });
     await failsEachTime("FORMAT_MISMATCH", () => frame.collect());
   });
 

@@ -41,8 +41,8 @@ it.each([
   const rdd: RDD<unknown> = read(path);
   for (const { rows, bytes } of [await readBy(rdd), await readBy(rdd.cache())]) {
     expect(rows).toBe(ROWS);
-    // Each task of a CSV file also reads its first line.
-    expect(bytes / statSync(path).size).toSatisfy((ratio: number) => ratio >= 1 && ratio < 1.01);
+    // Each task of CSV or JSON also reads the start of the file, to describe it.
+    expect(bytes / statSync(path).size).toSatisfy((ratio: number) => ratio >= 1 && ratio < 1.03);
   }
   expect(await readBy(rdd)).toEqual({ rows: ROWS, bytes: 0 });
 });

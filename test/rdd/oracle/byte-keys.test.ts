@@ -64,9 +64,14 @@ onEveryMaster("byte keys", (context) => {
   });
 
   it("differ from an object with the same indexed properties", async () => {
-    const objects = context().parallelize([[{ 0: 1, 1: 2 }, "object"]] as [unknown, string][], 1);
-    const bytes = context().parallelize([[Uint8Array.of(1, 2), "bytes"]] as [unknown, string][], 1);
-    expect(await objects.join(bytes, 1).count()).toBe(0);
-    expect(await bytes.join(objects, 1).count()).toBe(0);
+    // A join of sides that have no type in common is an error.
+    const withCommonKey = (key: unknown) =>
+      context()
+        .parallelize([Uint8Array.of(9), key], 1)
+        .keyBy((each) => each);
+    const objects = withCommonKey({ 0: 1, 1: 2 });
+    const bytes = withCommonKey(Uint8Array.of(1, 2));
+    expect(await objects.join(bytes, 1).count()).toBe(1);
+    expect(await bytes.join(objects, 1).count()).toBe(1);
   });
 });

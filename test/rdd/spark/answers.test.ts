@@ -15,8 +15,10 @@ interface Answer {
   readonly throws?: string;
 }
 
-/** Over a single partition, `fold` gives the answer of a loop, whereas Spark applies the initial value twice. */
-const ANSWERS_OF_A_LOOP: Readonly<Record<string, Encoded>> = {
+const DELIBERATE_DIFFERENCES: Readonly<Record<string, Encoded>> = {
+  // Quotes group the words of a command, whereas Spark cuts inside them.
+  "kinds: pipe cuts a command at white space, quotes or not": ["a|b  c|"],
+  // Over a single partition, `fold` gives the answer of a loop, whereas Spark applies the initial value twice.
   "action: reduce, fold and aggregate in 1": [45, 46, 725_760, 65, 9, 9],
   "action: fold of the empty RDD in 1": [1, 6],
   "endings: seed 37": [[], 2, 18, [], 0],
@@ -50,7 +52,7 @@ async function check(program: Program, answer: Answer | undefined): Promise<void
       return;
     }
     const got = encode(await program.volley(vc, toolbox));
-    const expected = ANSWERS_OF_A_LOOP[`${program.area}: ${program.name}`] ?? (answer.value as Encoded);
+    const expected = DELIBERATE_DIFFERENCES[`${program.area}: ${program.name}`] ?? (answer.value as Encoded);
     if (program.mode === "multiset") expect(sortedByJson(got as Encoded[])).toEqual(expected);
     else expect(program.mode === "near" ? snapToExpected(got, expected) : got).toEqual(expected);
   } finally {

@@ -64,13 +64,13 @@ it("warns once of contexts that pile up at one line", async () => {
   expect(warnings()).toEqual([warningWith("MANY_CONTEXTS", /resilience\.test\.ts:\d+ .*globalThis/)]);
 });
 
-it("warns once if a pattern skips files for their leading underscore", async () => {
-  await using vc = await VolleyContext.create({ master: "local" });
+it("warns once if a pattern skips files for their leading underscore, and that error is lowered", async () => {
+  await using vc = await VolleyContext.create({ master: "local", warnings: { FILES_LEFT_OUT: "warn" } });
   const [warnings, directory] = [warningsOf(vc), temporaryDirectory()];
   for (const name of ["a.html", "__main__.html", "_SUCCESS"])
     writeFileSync(join(directory, name), name === "_SUCCESS" ? "" : "text");
   for (const pattern of ["*", "**/*.html", "**/*.html"])
     expect(await vc.textFile(join(directory, pattern)).count()).toBe(1);
-  expect(warnings).toEqual([warningWith("FILES_SKIPPED", "__main__.html")]);
+  expect(warnings).toEqual([warningWith("FILES_LEFT_OUT", "__main__.html")]);
   expect(await vc.textFile(join(directory, "__main__.html")).count()).toBe(1);
 });

@@ -48,7 +48,8 @@ for (const [what, bytes] of Object.entries(NO_UTF8)) {
     `val p = t.file("a.txt", Array(${bytes.join(", ")}).map(_.toByte)); Seq(sc.textFile(p).collect().toSeq, sc.wholeTextFiles(p).values.collect().toSeq)`,
     async (vc, t) => {
       const path = t.file("a.txt", new Uint8Array(bytes));
-      return [await vc.textFile(path).collect(), await vc.wholeTextFiles(path).values().collect()];
+      const options = { invalidBytes: "replace" } as const;
+      return [await vc.textFile(path, options).collect(), await vc.wholeTextFiles(path, options).values().collect()];
     },
   );
 }
@@ -80,7 +81,7 @@ for (const glob of ["*.txt", "?.log", "[ab].txt", "{a,c}.*", "*", "[^a].txt", "a
     (vc, t) => {
       for (const name of ["in/b.txt", "in/a.txt", "in/c.log", "in/_hidden.txt", "in/.dot.txt"])
         t.file(name, `${name.slice(3)}\n`);
-      return vc.textFile(`${t.path("in")}/${glob}`).collect();
+      return vc.textFile(`${t.path("in")}/${glob}`, { includeHidden: false }).collect();
     },
     "multiset",
   );
