@@ -1,4 +1,4 @@
-/** Reads and saves that would lose values are right, or fail with default options, and the remedy in the message cures them. */
+/** Reads and saves that would lose values are right, or fail with default options, and following the hint in the message makes them right. */
 
 import { once } from "node:events";
 import fs from "node:fs";

@@ -290,7 +290,7 @@ describe("values that are used again", () => {
   });
 
   it("each joined row has its own regular expression", async () => {
-    const texts = shared.vc.parallelize(
+    const strings = shared.vc.parallelize(
       [
         [1, "x"],
         [1, "x"],
@@ -298,9 +298,9 @@ describe("values that are used again", () => {
       ] as [number, string][],
       1,
     );
-    const bare = texts.join(shared.vc.parallelize([[1, /x/g]] as [number, RegExp][]));
+    const bare = strings.join(shared.vc.parallelize([[1, /x/g]] as [number, RegExp][]));
     expect(await bare.filter(([, [text, pattern]]) => pattern.test(text)).count()).toBe(3);
-    const rules = texts.join(shared.vc.parallelize([[1, { pattern: /x/g }]] as [number, { pattern: RegExp }][]));
+    const rules = strings.join(shared.vc.parallelize([[1, { pattern: /x/g }]] as [number, { pattern: RegExp }][]));
     expect(await rules.filter(([, [text, rule]]) => rule.pattern.test(text)).count()).toBe(3);
   });
 

@@ -202,7 +202,7 @@ describe("a file that has grown", () => {
     expect(await json.append('{"id":1}\n{"id":2}\n')).toEqual([{ id: 1 }, { id: 2 }]);
   });
 
-  it("is continued or read anew if it changes again during an unfinished batch", async () => {
+  it("is continued or read again if it changes again during an unfinished batch", async () => {
     const { path, next, append } = growing("app.log");
     const failing = { sink: foreachBatch(() => Promise.reject(new Error("down"))) };
     await append("one\n");
@@ -532,7 +532,7 @@ describe("event time", () => {
   });
 
   it("must not mix the partitions of a new query", async () => {
-    /** Stands in for a topic. test/streaming/kafka.test.ts runs the same check on a broker. */
+    /** A mock of a topic. test/streaming/kafka.test.ts runs the same check on a broker. */
     function topic(partitions: number) {
       const source = sourceOf(hour(0), hour(1));
       const open = (source as unknown as { open(query: unknown): object }).open.bind(source);

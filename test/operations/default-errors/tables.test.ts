@@ -1,4 +1,4 @@
-/** Queries whose answer would be wrong are right, or fail with default options, and the remedy in the message cures them. */
+/** Queries whose answer would be wrong are right, or fail with default options, and following the hint in the message makes them right. */
 
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";

@@ -41,8 +41,10 @@ it.each([
   const rdd: RDD<unknown> = read(path);
   for (const { rows, bytes } of [await readBy(rdd), await readBy(rdd.cache())]) {
     expect(rows).toBe(ROWS);
-    // Each task of CSV or JSON also reads the start of the file, to describe it.
-    expect(bytes / statSync(path).size).toSatisfy((ratio: number) => ratio >= 1 && ratio < 1.03);
+    // Each task of CSV or JSON also reads the first 16 KiB of the file, to describe it.
+    const { size } = statSync(path);
+    const extraMax = /\.(csv|json)$/.test(name) ? 7 * 16 * 1024 : size / 100;
+    expect(bytes - size).toSatisfy((extra: number) => extra >= 0 && extra <= extraMax);
   }
   expect(await readBy(rdd)).toEqual({ rows: ROWS, bytes: 0 });
 });

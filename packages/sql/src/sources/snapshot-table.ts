@@ -25,17 +25,17 @@ export function unabridged(value: unknown): string {
 
 /** `inspect` shows only the type of a value of `Temporal`. */
 function temporalTextsIn(value: unknown): string[] {
-  const texts: string[] = [];
+  const strings: string[] = [];
   const containers = new Set<object>([[value]]);
   for (const container of containers) {
     const members = container instanceof Map || container instanceof Set ? container : Object.values(container);
     for (const member of members) {
       if (typeof member !== "object" || member === null || ArrayBuffer.isView(member)) continue;
-      if (String(member[Symbol.toStringTag]).startsWith("Temporal.")) texts.push(String(member));
+      if (String(member[Symbol.toStringTag]).startsWith("Temporal.")) strings.push(String(member));
       else containers.add(member);
     }
   }
-  return texts;
+  return strings;
 }
 
 /** A snapshot whose scans apply a further test to the files that their filters have not skipped. */

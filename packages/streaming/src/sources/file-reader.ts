@@ -292,7 +292,7 @@ export class FileReader implements SourceReader<unknown> {
     return file.path !== logged.path && isSameFile(await identify(file), logged);
   }
 
-  /** Such a part has failed its batch. The later lines may cure it, for example by closing a quoted field of CSV. */
+  /** Such a part has failed its batch. The later lines may make it valid, for example by closing a quoted field of CSV. */
   async #hasBadRecord(part: InputFile, findings: CsvFindings | undefined): Promise<boolean> {
     const { format, readerOptions } = this.#settings;
     if (format === undefined) return false;

@@ -36,8 +36,8 @@ export function openText(chunks: Iterable<Uint8Array>, path: string, decoding = 
   const stored = new ChunkHead(chunks);
   const { encoding, markBytes } = findEncoding(stored, path, decoding.encoding);
   if (!encoding.startsWith("utf-16")) return { encoding, isTranscoded: false, start: markBytes, bytes: stored };
-  const texts = decodeFrom(stored.chunks(markBytes), path, { ...decoding, encoding });
-  return { encoding, isTranscoded: true, start: 0, bytes: new ChunkHead(encodeAll(texts)) };
+  const strings = decodeFrom(stored.chunks(markBytes), path, { ...decoding, encoding });
+  return { encoding, isTranscoded: true, start: 0, bytes: new ChunkHead(encodeAll(strings)) };
 }
 
 /** Returns the encoding of a file, and the length of its byte order mark. It throws like `openText`. */
@@ -98,6 +98,6 @@ export function invalidText(
 
 export const ENCODING_ADVICE = 'Set the option encoding, for example to "windows-1252"';
 
-function* encodeAll(texts: Iterable<string>): Generator<Uint8Array> {
-  for (const text of texts) yield Buffer.from(text);
+function* encodeAll(strings: Iterable<string>): Generator<Uint8Array> {
+  for (const text of strings) yield Buffer.from(text);
 }
