@@ -50,8 +50,8 @@ const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
 /** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
 const ISOLATED_UNITS = [
-  "packages/driver/src/capture/capture-errors.test.ts",
-  "packages/driver/src/capture/configuration/package-inspection.test.ts",
+  "packages/capture/src/capture-errors.test.ts",
+  "packages/capture/src/configuration/package-inspection.test.ts",
   "packages/driver/src/cluster/served-files.test.ts",
   "packages/driver/src/shared/shared-variables.test.ts",
   "packages/engine/src/lib/values/own-properties.test.ts",

@@ -19,7 +19,10 @@ const ENTRIES = ["volley", ...PUBLIC_LIBRARIES].map((owner) => ({ owner, path: "
 const EMITTED = {
   volley: "packages/volley/dist/.tsc",
   ...Object.fromEntries(
-    ["engine", "storage", "driver", "executor", ...PUBLIC_LIBRARIES].map((name) => [name, `packages/${name}/dist`]),
+    ["engine", "storage", "capture", "driver", "executor", ...PUBLIC_LIBRARIES].map((name) => [
+      name,
+      `packages/${name}/dist`,
+    ]),
   ),
 };
 /** Bundled packages whose declarations are copied too, in full. The types of events are inferred from zod schemas. */

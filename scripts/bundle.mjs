@@ -48,7 +48,7 @@ const TRACED_PEER_FILES = [
 ];
 
 /** Libraries do not bundle these modules. They use the main bundle's copy, so that each class and table exists once. */
-const CORE_MODULE = /^(volley|@volley\/(engine|driver)\/.+)$/;
+const CORE_MODULE = /^(volley|@volley\/(engine|capture|driver)\/.+)$/;
 /** The hidden property of the main entry that holds the core modules that libraries import. */
 const CORE_MODULES_KEY = `Symbol.for("volley.coreModules")`;
 /** The hidden property of `volley/extend` through which `volley/internal` uses the same copy of their bundle. */

@@ -9,7 +9,7 @@ import { DIST, LIBRARIES, ROOT } from "./workspace.mjs";
 
 const STAMP = join(ROOT, "node_modules/.cache/volley/bundle");
 const INPUTS = [
-  ...["engine", "storage", "driver", "executor", "volley", "cli", "ui", ...LIBRARIES].map(
+  ...["engine", "storage", "capture", "driver", "executor", "volley", "cli", "ui", ...LIBRARIES].map(
     (name) => `packages/${name}/src`,
   ),
   ...["bundle.mjs", "third-party.mjs", "workspace.mjs", "loader", "patches", "task-code"].map(

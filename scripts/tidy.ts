@@ -15,19 +15,13 @@ import { LIBRARIES, ROOT } from "./workspace.mjs";
  */
 const LAYERS: Readonly<Record<string, string>> = {
   engine: "lib wire columnar kernels closure lineage analysis runtime compiler operators plan rdd",
-  driver:
-    "config core observe capture errors net ui runtime shared sources stored job fingerprint durable cluster context",
+  capture: "source factories inspector modules references graph values functions encoder configuration warnings",
+  driver: "config core observe errors net ui runtime shared sources stored job fingerprint durable cluster context",
   executor: "core shared io blocks net shuffle calls slot pool inspect",
   formats: "base read write avro csv json arrow parquet scan table iceberg delta save",
   ml: "data math tasks model features linear bayes trees boosting clustering similarity patterns recommendation statistics evaluation workflow",
-  sql: "base types logical planner task analysis spark sources expression frame execution incremental api",
+  sql: "base types logical planner task analysis spark sources expression frame execution delta incremental api",
   streaming: "core checkpoint state operators sources sinks records kafka query frames",
-};
-
-/** The same rule for the subdirectories of these directories. Files directly in one may import from all of them. */
-const INNER_LAYERS: Readonly<Record<string, string>> = {
-  "packages/driver/src/capture/":
-    "source factories inspector modules references graph values functions encoder configuration warnings",
 };
 
 /** Libraries import `volley`, `volley/extend` and `volley/internal`. Some may also import these other libraries. */
@@ -110,11 +104,10 @@ function importProblem(path: string, specifier: string): string | undefined {
   if (!specifier.startsWith(".")) return undefined;
   const target = posix.join(posix.dirname(path), specifier);
   if (!target.startsWith(`packages/${name}/`)) return `${specifier} leaves the package`;
-  const inner = Object.entries(INNER_LAYERS).find(([root]) => path.startsWith(root) && target.startsWith(root));
-  const [root, order] = inner ?? [`packages/${name}/src/`, LAYERS[name]];
+  const root = `packages/${name}/src/`;
   const directoryOf = (file: string) => /^([^/]+)\//.exec(file.slice(root.length))?.[1];
   const directory = directoryOf(path);
-  const layers = order?.split(" ");
+  const layers = LAYERS[name]?.split(" ");
   if (layers === undefined || directory === undefined) return undefined;
   if (!layers.includes(directory)) return `add the directory ${directory} to the layers in scripts/tidy.ts`;
   const isLower = layers.slice(0, layers.indexOf(directory) + 1).includes(directoryOf(target) ?? "");

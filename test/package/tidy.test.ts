@@ -23,9 +23,9 @@ const PURE = "packages/driver/src/core/a.ts";
 it.each([
   ["packages/engine/src/lib/a.ts", 'import { x } from "../wire/b.js";'],
   ["packages/engine/src/columnar/ipc/a.ts", 'import type { X } from "../../kernels/b.js";'],
-  ["packages/driver/src/capture/values/a.ts", 'import { x } from "../configuration/b.js";'],
-  ["packages/driver/src/capture/source/a.ts", 'import { x } from "../capture.js";'],
-  ["packages/driver/src/capture/source/a.ts", 'import { x } from "../../job/b.js";'],
+  ["packages/capture/src/values/a.ts", 'import { x } from "../configuration/b.js";'],
+  ["packages/capture/src/source/a.ts", 'import { x } from "../capture.js";'],
+  ["packages/capture/src/source/a.ts", 'import { x } from "../../job/b.js";'],
   ["packages/engine/src/unlisted/a.ts", 'import "./b.js";'],
   ["packages/driver/src/a.ts", 'const b = await import("../../engine/src/b.js");'],
   ["packages/driver/src/a.ts", 'import {\n  b,\n} from "@volley/engine/internal/kernels/b.js";'],

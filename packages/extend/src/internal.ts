@@ -3,7 +3,7 @@
  * change without notice. In a task, only the exports that `task/api.ts` also has are available.
  */
 
-export { calledFunction, capturedValue } from "@volley/driver/capture/functions/called-function.js";
+export { calledFunction, capturedValue } from "@volley/capture/functions/called-function.js";
 export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
 export { calleeOf } from "@volley/engine/analysis/member-names.js";
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";

@@ -11,6 +11,55 @@ import { ERROR_CODES } from "./error-codes.js";
 import "./error-codes.js";
 
 export {
+  BaseDataFrame,
+  type Columns,
+  type GroupKey,
+  type KeyColumns,
+  type Selected,
+  type Selection,
+  type Unnested,
+} from "./api/base-data-frame.js";
+export { Catalog } from "./api/catalog.js";
+export {
+  Column,
+  type Comparable,
+  type Condition,
+  type FieldName,
+  type FieldOf,
+  type ItemOf,
+  type KeyOf,
+  type Missing,
+  type NullIn,
+  type Numeric,
+  type Operand,
+  type Result,
+  type SortKey,
+  SortOrder,
+  type Textual,
+  type TypeOf,
+  type Widen,
+  WindowSpec,
+} from "./api/column.js";
+export {
+  type BatchKind,
+  DataFrame,
+  type RowOptions,
+  type RowWith,
+  type SameColumns,
+  type UnitedByName,
+  type Widened,
+} from "./api/data-frame.js";
+export {
+  DeltaTable,
+  type HistoryOptions,
+  type RefreshOptions,
+  type RestoreOptions,
+  type UpsertOptions,
+  type VacuumOptions,
+} from "./api/delta-table.js";
+/** @internal For `volley/streaming`. */
+export type { FrameReader } from "./api/frame-reader.js";
+export {
   anyValue,
   approxCountDistinct,
   avg,
@@ -46,16 +95,7 @@ export {
   variance,
   varPop,
   varSamp,
-} from "./api/aggregate-functions.js";
-export {
-  BaseDataFrame,
-  type Columns,
-  type GroupKey,
-  type KeyColumns,
-  type Selected,
-  type Selection,
-  type Unnested,
-} from "./api/base-data-frame.js";
+} from "./api/functions/aggregate.js";
 export {
   aggregate,
   exists,
@@ -65,37 +105,7 @@ export {
   transform,
   transformValues,
   zipWith,
-} from "./api/callback-functions.js";
-export { Catalog } from "./api/catalog.js";
-export {
-  Column,
-  type Comparable,
-  type Condition,
-  type FieldName,
-  type FieldOf,
-  type ItemOf,
-  type KeyOf,
-  type Missing,
-  type NullIn,
-  type Numeric,
-  type Operand,
-  type Result,
-  type SortKey,
-  SortOrder,
-  type Textual,
-  type TypeOf,
-  type Widen,
-  WindowSpec,
-} from "./api/column.js";
-export {
-  type BatchKind,
-  DataFrame,
-  type RowOptions,
-  type RowWith,
-  type SameColumns,
-  type UnitedByName,
-  type Widened,
-} from "./api/data-frame.js";
+} from "./api/functions/callback.js";
 export {
   addMonths,
   currentDate,
@@ -132,17 +142,7 @@ export {
   weekOfYear,
   window,
   year,
-} from "./api/date-functions.js";
-export {
-  DeltaTable,
-  type HistoryOptions,
-  type RefreshOptions,
-  type RestoreOptions,
-  type UpsertOptions,
-  type VacuumOptions,
-} from "./api/delta-table.js";
-/** @internal For `volley/streaming`. */
-export type { FrameReader } from "./api/frame-reader.js";
+} from "./api/functions/date.js";
 export {
   type CaseValue,
   CaseWhen,
@@ -160,19 +160,7 @@ export {
   uuid,
   Window,
   when,
-} from "./api/functions.js";
-export { GroupedData, PivotedData } from "./api/grouped-data.js";
-export { Identifier, identifier } from "./api/identifier.js";
-/** @internal For `volley/streaming`. */
-export type { IncrementalStep, StreamInput } from "./api/incremental-data-frame.js";
-export {
-  type Assignments,
-  type ClauseOptions,
-  DeltaMergeBuilder,
-  type InsertOptions,
-  type UpdateOptions,
-} from "./api/merge-builder.js";
-export type { DropnaOptions, FillValue, SubsetOptions } from "./api/missing-values.js";
+} from "./api/functions/general.js";
 export {
   array,
   arrayContains,
@@ -211,7 +199,7 @@ export {
   sortArray,
   struct,
   toJson,
-} from "./api/nested-functions.js";
+} from "./api/functions/nested.js";
 export {
   abs,
   acos,
@@ -257,44 +245,7 @@ export {
   tan,
   tanh,
   tryDivide,
-} from "./api/number-functions.js";
-export {
-  type CsvOptions,
-  DataFrameReader,
-  type JsonOptions,
-  type PathOptions,
-  type Paths,
-  type TextOptions,
-  type ZodReadOptions,
-} from "./api/reader.js";
-export type {
-  ColumnName,
-  FieldPathName,
-  FrameKind,
-  FrameOf,
-  Joined,
-  JoinedQualifiers,
-  JoinKind,
-  JoinType,
-  Nullable,
-  Picked,
-  Qualified,
-  Row,
-  RowOf,
-  Schema,
-  SelectableName,
-  SideBySide,
-  Simplify,
-  StoredAs,
-  Untyped,
-  ValueOf,
-  WithBigints,
-  WithColumns,
-  Without,
-} from "./api/row-types.js";
-export { RuntimeConfig } from "./api/runtime-config.js";
-export { type SqlOptions, SqlSession } from "./api/session.js";
-export type { StatementResult } from "./api/statements/run-statement.js";
+} from "./api/functions/number.js";
 export {
   ascii,
   base64,
@@ -337,9 +288,8 @@ export {
   unbase64,
   unhex,
   upper,
-} from "./api/string-functions.js";
-export type { PivotValue } from "./api/summaries.js";
-export { type Udf, type UdfResult, udf } from "./api/udf.js";
+} from "./api/functions/string.js";
+export { type Udf, type UdfResult, udf } from "./api/functions/udf.js";
 export {
   cumeDist,
   denseRank,
@@ -351,7 +301,57 @@ export {
   percentRank,
   rank,
   rowNumber,
-} from "./api/window-functions.js";
+} from "./api/functions/window.js";
+export { GroupedData, PivotedData } from "./api/grouped-data.js";
+export { Identifier, identifier } from "./api/identifier.js";
+/** @internal For `volley/streaming`. */
+export type { IncrementalStep, StreamInput } from "./api/incremental-data-frame.js";
+export {
+  type Assignments,
+  type ClauseOptions,
+  DeltaMergeBuilder,
+  type InsertOptions,
+  type UpdateOptions,
+} from "./api/merge-builder.js";
+export type { DropnaOptions, FillValue, SubsetOptions } from "./api/missing-values.js";
+export {
+  type CsvOptions,
+  DataFrameReader,
+  type JsonOptions,
+  type PathOptions,
+  type Paths,
+  type TextOptions,
+  type ZodReadOptions,
+} from "./api/reader.js";
+export type {
+  ColumnName,
+  FieldPathName,
+  FrameKind,
+  FrameOf,
+  Joined,
+  JoinedQualifiers,
+  JoinKind,
+  JoinType,
+  Nullable,
+  Picked,
+  Qualified,
+  Row,
+  RowOf,
+  Schema,
+  SelectableName,
+  SideBySide,
+  Simplify,
+  StoredAs,
+  Untyped,
+  ValueOf,
+  WithBigints,
+  WithColumns,
+  Without,
+} from "./api/row-types.js";
+export { RuntimeConfig } from "./api/runtime-config.js";
+export { type SqlOptions, SqlSession } from "./api/session.js";
+export type { StatementResult } from "./api/statements/run-statement.js";
+export type { PivotValue } from "./api/summaries.js";
 export {
   DataFrameWriter,
   type InsertIntoOptions,
@@ -360,8 +360,8 @@ export {
   type WriteOptions,
   type WriteParquetOptions,
 } from "./api/writer.js";
-export type { MergeResult } from "./execution/delta/merge.js";
-export type { RefreshReason, RefreshResult } from "./execution/delta/refresh.js";
+export type { MergeResult } from "./delta/merge.js";
+export type { RefreshReason, RefreshResult } from "./delta/refresh.js";
 /** @internal For `volley/streaming`. */
 export type { RowsOfFiles } from "./incremental/file-batch.js";
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
+import { captureEnvelope } from "@volley/capture/internal/capture.js";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandOfTestFile } from "../../kit/each-seed.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.js";

@@ -42,7 +42,7 @@ const bundleOptions = {
 export async function buildTools(): Promise<void> {
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
-  const entry = join(here, "../../../packages/driver/src/capture/capture.ts");
+  const entry = join(here, "../../../packages/capture/src/capture.ts");
   await build({
     ...bundleOptions,
     entryPoints: [entry],

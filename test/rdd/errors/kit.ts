@@ -51,7 +51,7 @@ export function checkError(
   }
   if (points === "stack") expect(error.stack).toContain(file);
   // Volley's own stack frames are of no use to its users.
-  expect(error.stack).not.toMatch(/packages\/(engine|driver|volley)\/src/);
+  expect(error.stack).not.toMatch(/packages\/(engine|capture|driver|volley)\/src/);
 }
 
 export type ErrorTest = (name: string, expected: ExpectedError, call: (vc: VolleyContext) => unknown) => void;

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
+import { captureEnvelope } from "@volley/capture/internal/capture.js";
 import { ClassTable } from "@volley/driver/internal/shared/class-table.js";
 import { registerValue } from "@volley/engine/closure/known-values.js";
 import type { OptimizeOption } from "@volley/engine/lib/optimizations.js";

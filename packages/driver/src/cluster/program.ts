@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
+import { readManifest } from "@volley/capture/references/package-contents.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { readManifest } from "../capture/references/package-contents.js";
 import { PROGRAM_FORMAT, type Program } from "./boot.js";
 import type { BootOptions } from "./boot-options.js";
 

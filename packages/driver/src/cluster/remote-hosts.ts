@@ -1,12 +1,12 @@
 /** Serves the executors of a cluster, which have neither Volley nor the user's project. */
 
+import { referencesOf } from "@volley/capture/references/references.js";
+import { evenIfIncomplete } from "@volley/capture/source/answer.js";
 import { OutputLimiter } from "@volley/engine/lib/text/output-limiter.js";
 import { stripTerminalEscapes } from "@volley/engine/lib/text/terminal-text.js";
 import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
 import type { JoinRequest } from "@volley/engine/wire/cluster.js";
-import { referencesOf } from "../capture/references/references.js";
-import { evenIfIncomplete } from "../capture/source/answer.js";
 import { executorVariables } from "../config/executor-variables.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { ClusterServices } from "../net/cluster-services.js";

@@ -16,8 +16,8 @@
 import { spawnSync } from "node:child_process";
 import { constants } from "node:os";
 import { inspect } from "node:util";
+import { isInspectorOpen } from "@volley/capture/inspector/is-debugged.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { isInspectorOpen } from "../capture/inspector/is-debugged.js";
 import { writeStderr } from "../observe/write-stderr.js";
 import { handleSignalsByDefault } from "./default-signal-handler.js";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
+import { isProgramFile } from "@volley/capture/inspector/source-position.js";
 import { isFilePath } from "@volley/engine/lib/call-sites/call-site.js";
-import { isProgramFile } from "../capture/inspector/source-position.js";
 
 /** Longer lines are truncated, because minified code would fill the terminal. */
 const LINE_WIDTH_MAX = 120;

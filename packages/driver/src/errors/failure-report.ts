@@ -4,6 +4,7 @@
  * the stack and the printed report.
  */
 
+import { stacksAreMapped } from "@volley/capture/inspector/source-position.js";
 import {
   fileNameOf,
   isFilePath,
@@ -20,7 +21,6 @@ import {
   type UserPlace,
   VolleyError,
 } from "@volley/engine/lib/errors.js";
-import { stacksAreMapped } from "../capture/inspector/source-position.js";
 import { codeFrame } from "./code-frame.js";
 import { deserializeError } from "./deserialize-error.js";
 import { printConcisely, shorten, withDetails } from "./print-failure.js";

@@ -6,17 +6,17 @@
 
 import { createHash } from "node:crypto";
 import { basename, sep } from "node:path";
+import { scriptPath } from "@volley/capture/inspector/scripts.js";
+import { SOURCE_FILE } from "@volley/capture/modules/loaded-files.js";
+import { type ModuleReference, referencesOf } from "@volley/capture/references/references.js";
+import { type Answer, evenIfIncomplete } from "@volley/capture/source/answer.js";
+import { SourceCode } from "@volley/capture/source/source-code.js";
 import { nameOf } from "@volley/engine/analysis/member-names.js";
 import { EnvelopeReader } from "@volley/engine/closure/envelope-reader.js";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { scriptPath } from "../capture/inspector/scripts.js";
-import { SOURCE_FILE } from "../capture/modules/loaded-files.js";
-import { type ModuleReference, referencesOf } from "../capture/references/references.js";
-import { type Answer, evenIfIncomplete } from "../capture/source/answer.js";
-import { SourceCode } from "../capture/source/source-code.js";
 import type { Driver } from "../runtime/driver.js";
 import type { AddedCode } from "../shared/added-code.js";
 import type { Closures } from "../shared/closures.js";

@@ -5,10 +5,10 @@
 
 import { createHash, type Hash } from "node:crypto";
 import { basename, isAbsolute } from "node:path";
+import { NAME_HELPER, syntaxOf } from "@volley/capture/source/function-syntax.js";
 import { NODE, type Template } from "@volley/engine/closure/envelope-format.js";
 import { type EnvelopeReader, type NodeRecord, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
-import { NAME_HELPER, syntaxOf } from "../capture/source/function-syntax.js";
 
 /** These fields of listed files and directories are valid for one application, or differ in a restored directory. */
 export const VOLATILE_FIELDS: readonly string[] = ["signature", "credentialsId", "inodeStamp"];

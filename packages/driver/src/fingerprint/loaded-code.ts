@@ -4,16 +4,16 @@ import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
 import { stat } from "node:fs/promises";
 import { basename, dirname, join, relative, sep } from "node:path";
-import { SOURCE_FILE } from "../capture/modules/loaded-files.js";
-import { ModuleGraph } from "../capture/references/module-graph.js";
+import { SOURCE_FILE } from "@volley/capture/modules/loaded-files.js";
+import { ModuleGraph } from "@volley/capture/references/module-graph.js";
 import {
   listTree,
   type PackageContents,
   packageContents,
   readManifest,
-} from "../capture/references/package-contents.js";
-import type { ModuleReference } from "../capture/references/references.js";
-import type { SourceCode } from "../capture/source/source-code.js";
+} from "@volley/capture/references/package-contents.js";
+import type { ModuleReference } from "@volley/capture/references/references.js";
+import type { SourceCode } from "@volley/capture/source/source-code.js";
 import type { AddedCode } from "../shared/added-code.js";
 
 /**

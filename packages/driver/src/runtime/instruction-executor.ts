@@ -2,11 +2,11 @@
  * Executes the scheduler core's instructions by resolving their ids to executors and stages and dispatching to them.
  */
 
+import { withOriginalPlace } from "@volley/capture/warnings/watched-variables.js";
 import { unreachable } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
-import { withOriginalPlace } from "../capture/warnings/watched-variables.js";
 import type { Instruction } from "../core/events.js";
 import { callbackFailed } from "../errors/job-errors.js";
 import type { EventLog } from "../observe/event-log.js";

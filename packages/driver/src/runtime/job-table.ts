@@ -1,9 +1,9 @@
 /** Tracks the running jobs, their stages and how each job ends. */
 
+import { withOriginalPlace } from "@volley/capture/warnings/watched-variables.js";
 import type { Failure, UserPlace, VolleyError } from "@volley/engine/lib/errors.js";
 import { conditionError, type WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
-import { withOriginalPlace } from "../capture/warnings/watched-variables.js";
 import type { CoreEvent, TaskDescription } from "../core/events.js";
 import { failureReport } from "../errors/failure-report.js";
 import { cancelledError, resultTooLarge } from "../errors/job-errors.js";

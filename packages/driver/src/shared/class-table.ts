@@ -3,9 +3,9 @@
  * definitions as blocks. A job captures the program's own classes again, so that their methods see its variables.
  */
 
+import { classesOf } from "@volley/capture/modules/package-classes.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { classesOf } from "../capture/modules/package-classes.js";
 
 /**
  * Publishes the definition of a class, or of all classes in a package, for executors to fetch when they first see an

@@ -3,13 +3,13 @@
  * broadcasts, accumulators and the results of `vc.setup`.
  */
 
+import { type CapturedEnvelope, captureEnvelope } from "@volley/capture/capture.js";
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import { registeredNameOf } from "@volley/engine/runtime/slot/known-classes.js";
-import { type CapturedEnvelope, captureEnvelope } from "../capture/capture.js";
 import { LARGE_CLOSURE_BYTES, largeClosureAdvice } from "../observe/advice/code-advice.js";
 import { LargeValues } from "../runtime/blocks/large-values.js";
 import type { Driver } from "../runtime/driver.js";

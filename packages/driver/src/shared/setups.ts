@@ -1,9 +1,9 @@
 /** The functions of `vc.setup` and the driver's copies of their results, which closures refer to by name. */
 
 import { types } from "node:util";
+import { findSetupChange, type SetupState, setupStateOf } from "@volley/capture/warnings/setup-changes.js";
 import { SETUP_PREFIX } from "@volley/engine/closure/known-values.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
-import { findSetupChange, type SetupState, setupStateOf } from "../capture/warnings/setup-changes.js";
 import type { Warnings } from "../observe/warnings.js";
 
 /** Large results are tables of data, whose inner objects can be copied. */

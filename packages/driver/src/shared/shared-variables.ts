@@ -1,5 +1,6 @@
 /** Creates, serializes and merges a context's broadcast variables and accumulators. */
 
+import type { CapturedEnvelope } from "@volley/capture/capture.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { privateMemberOf, privateStateOf } from "@volley/engine/columnar/values/row-classes.js";
@@ -7,7 +8,6 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { Accumulator } from "@volley/engine/lineage/accumulator.js";
 import { Broadcast } from "@volley/engine/lineage/broadcast.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
-import type { CapturedEnvelope } from "../capture/capture.js";
 
 type AnyAccumulator = Accumulator<never, unknown>;
 

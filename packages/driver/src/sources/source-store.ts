@@ -6,6 +6,7 @@
 import { closeSync, mkdirSync, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { types } from "node:util";
+import { SHARED_MEMORY_ADVICE } from "@volley/capture/warnings/capture-warnings.js";
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { assert } from "@volley/engine/lib/assert.js";
@@ -13,7 +14,6 @@ import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { sliceOf } from "@volley/engine/operators/sources/parallelize.js";
-import { SHARED_MEMORY_ADVICE } from "../capture/warnings/capture-warnings.js";
 import type { Driver } from "../runtime/driver.js";
 import type { ClassTable } from "../shared/class-table.js";
 import { SliceEncoder } from "./slice-encoder.js";

@@ -16,11 +16,11 @@ import {
   vacuumDelta,
 } from "volley/formats";
 import { isRecord } from "volley/schema";
-import { type Change, compactFiles, deleteRows, ROWS, repeatOnConflict } from "../execution/delta/changes.js";
-import { type RefreshResult, refreshTable } from "../execution/delta/refresh.js";
-import type { Qualifiers } from "../execution/delta/row-expressions.js";
-import { updateRows } from "../execution/delta/update.js";
-import { type Upsert, upsertEncoded, upsertRows } from "../execution/delta/upsert.js";
+import { type Change, compactFiles, deleteRows, ROWS, repeatOnConflict } from "../delta/changes.js";
+import { type RefreshResult, refreshTable } from "../delta/refresh.js";
+import type { Qualifiers } from "../delta/row-expressions.js";
+import { updateRows } from "../delta/update.js";
+import { type Upsert, upsertEncoded, upsertRows } from "../delta/upsert.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
 import { type Columns, nodeOf } from "./base-data-frame.js";
 import { hasTable } from "./catalog.js";

@@ -1,9 +1,9 @@
 /** The results of `groupBy` and `pivot`, which wait for their aggregates. */
 
-import { count } from "./aggregate-functions.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import type { Columns, Selected, Selection } from "./base-data-frame.js";
 import type { BatchKind, DataFrame } from "./data-frame.js";
+import { count } from "./functions/aggregate.js";
 import type { FieldPathName, FrameKind, FrameOf, Row, Simplify } from "./row-types.js";
 import type { PivotValue } from "./summaries.js";
 

@@ -1,7 +1,7 @@
 import type { ActionOptions } from "volley";
 import { CallSite, checkOptions } from "volley/extend";
-import { type Merge, type MergeResult, mergeRows } from "../execution/delta/merge.js";
-import type { MergeClause } from "../execution/delta/merge-clauses.js";
+import { type Merge, type MergeResult, mergeRows } from "../delta/merge.js";
+import type { MergeClause } from "../delta/merge-clauses.js";
 import type { Columns } from "./base-data-frame.js";
 import type { Column, Condition } from "./column.js";
 import type { Row } from "./row-types.js";

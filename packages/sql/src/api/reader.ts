@@ -14,7 +14,7 @@ import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFil
 import { canonicalEncoding, withoutSecrets } from "volley/internal";
 import { copyOfData, isZodSchema } from "volley/schema";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { jsonValue } from "../execution/delta/values.js";
+import { jsonValue } from "../delta/values.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { template } from "../expression/node.js";
 import { itemsOf } from "../frame/columns.js";

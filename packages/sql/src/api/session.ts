@@ -18,6 +18,7 @@ import {
 import { Catalog } from "./catalog.js";
 import type { Column } from "./column.js";
 import { DataFrame } from "./data-frame.js";
+import { definitionOf } from "./functions/udf.js";
 import { IncrementalDataFrame } from "./incremental-data-frame.js";
 import { inspectionNode } from "./inspections.js";
 import { DataFrameReader } from "./reader.js";
@@ -29,7 +30,6 @@ import { parseStatement } from "./statements/parse-statement.js";
 import { runStatement, type StatementResult } from "./statements/run-statement.js";
 import { nameParts, TableNames } from "./table-names.js";
 import { fromSparkText, fromTemplate, fromText, namedTableNode, refuseStatement, textNode } from "./text-query.js";
-import { definitionOf } from "./udf.js";
 
 /** The options of `SqlSession.create`. */
 export interface SqlOptions {

@@ -4,7 +4,7 @@ import { type DeltaLogOptions, RDD, VolleyError } from "volley";
 import type { CallSite } from "volley/extend";
 import { copyOfData, isRecord } from "volley/schema";
 import { withoutQuotedParts } from "../base/sql-text.js";
-import { versionOptions } from "../execution/delta/as-of.js";
+import { versionOptions } from "../delta/as-of.js";
 import type { FindTable } from "../execution/named-tables.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { resolveText, viewsIn } from "../execution/sql-text-query.js";

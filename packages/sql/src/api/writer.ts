@@ -8,8 +8,8 @@ import type {
 } from "volley";
 import { CallSite, checkOptions } from "volley/extend";
 import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
-import { insertRows } from "../execution/delta/insert.js";
-import { saveToDelta, withDynamicOverwrite } from "../execution/delta/save.js";
+import { insertRows } from "../delta/insert.js";
+import { saveToDelta, withDynamicOverwrite } from "../delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";

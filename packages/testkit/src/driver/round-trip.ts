@@ -3,9 +3,9 @@
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import vm from "node:vm";
-import { captureEnvelope } from "@volley/driver/internal/capture/capture.js";
-import { withInspector } from "@volley/driver/internal/capture/inspector/inspector.js";
-import { scriptPath } from "@volley/driver/internal/capture/inspector/scripts.js";
+import { captureEnvelope } from "@volley/capture/internal/capture.js";
+import { withInspector } from "@volley/capture/internal/inspector/inspector.js";
+import { scriptPath } from "@volley/capture/internal/inspector/scripts.js";
 import { type Envelope, openEnvelope } from "@volley/engine/closure/deserialize.js";
 import type { CaptureOptions, DeserializeHost } from "@volley/engine/closure/types.js";
 

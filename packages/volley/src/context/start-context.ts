@@ -1,7 +1,7 @@
 /** Starts the driver and the executors of a new context. */
 
-import { isDebugged, isInspectorOpen } from "@volley/driver/capture/inspector/is-debugged.js";
-import { mapPosition } from "@volley/driver/capture/inspector/source-position.js";
+import { isDebugged, isInspectorOpen } from "@volley/capture/inspector/is-debugged.js";
+import { mapPosition } from "@volley/capture/inspector/source-position.js";
 import { displayedOptions } from "@volley/driver/config/displayed-options.js";
 import { executorSizeOf } from "@volley/driver/config/executor-size-of.js";
 import { isLocalMaster, type Master, parseMaster } from "@volley/driver/config/master.js";

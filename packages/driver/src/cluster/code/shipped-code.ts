@@ -6,17 +6,17 @@
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, sep } from "node:path";
-import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
-import { SOURCE_FILE } from "../../capture/modules/loaded-files.js";
-import { ModuleGraph } from "../../capture/references/module-graph.js";
+import { SOURCE_FILE } from "@volley/capture/modules/loaded-files.js";
+import { ModuleGraph } from "@volley/capture/references/module-graph.js";
 import {
   listTree,
   type PackageContents,
   packageContents,
   packageNameOf,
   readManifest,
-} from "../../capture/references/package-contents.js";
-import type { ModuleReference } from "../../capture/references/references.js";
+} from "@volley/capture/references/package-contents.js";
+import type { ModuleReference } from "@volley/capture/references/references.js";
+import type { CodeReply, CodeRequest } from "@volley/engine/wire/cluster.js";
 import { distDirectory } from "../program.js";
 import { Archives } from "./archives.js";
 

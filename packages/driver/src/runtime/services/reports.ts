@@ -1,8 +1,8 @@
 import { isAbsolute } from "node:path";
+import { mapPosition } from "@volley/capture/inspector/source-position.js";
 import { type CallNode, FRAME_TEXT_MAX } from "@volley/engine/lib/call-tree.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 import type { LockRelease, ReportReply, ReportRequest, TaskProgressReport } from "@volley/engine/wire/messages.js";
-import { mapPosition } from "../../capture/inspector/source-position.js";
 import type { CoreEvent } from "../../core/events.js";
 import { HttpError } from "../../net/http-error.js";
 import type { PartitionLocks } from "../blocks/partition-locks.js";

@@ -1,9 +1,9 @@
 /** Runs a statement through the code of the typed API. */
 
 import { addDeltaColumns, type DeltaCall, dropDeltaConstraint } from "volley/formats";
-import { addConstraint } from "../../execution/delta/add-constraint.js";
-import { insertRows } from "../../execution/delta/insert.js";
-import type { MergeResult } from "../../execution/delta/merge.js";
+import { addConstraint } from "../../delta/add-constraint.js";
+import { insertRows } from "../../delta/insert.js";
+import type { MergeResult } from "../../delta/merge.js";
 import type { Action } from "../../sources/table.js";
 import { DeltaTable, qualifiersOf } from "../delta-table.js";
 import { DeltaMergeBuilder } from "../merge-builder.js";

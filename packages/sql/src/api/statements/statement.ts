@@ -1,7 +1,7 @@
 /** The closed list of statements that `session.execute` runs. Queries, conditions and values stay text in Spark's SQL. */
 
 import type { TableDeclaration, TableField } from "volley/formats";
-import type { MergeClause } from "../../execution/delta/merge-clauses.js";
+import type { MergeClause } from "../../delta/merge-clauses.js";
 
 /** The parts of a qualified name. */
 export type Name = readonly string[];
