@@ -1,5 +1,5 @@
 /**
- * Compiles a pipeline, a chain of operators without a shuffle, to the source of one function:
+ * Compiles a pipeline, a sequence of operators without a shuffle, to the source of one function:
  *
  *     operators -> IR (`ir/`) -> passes (`passes/`) -> source (`emit/`)
  *
@@ -67,8 +67,11 @@ export function ownerOfEnd(end: PipelineEnd): Owner | undefined {
   return end.kind === "sink" || end.kind === "chunk" ? end.sink : end.node;
 }
 
-export function runOfPipeline({ head, chain, end }: PipelineRequest, { describe }: CompilerOptions): Run | undefined {
-  const run = runOf(head.kind === "operator" ? head.node : undefined, chain, "sink" in end ? end.sink : undefined);
+export function runOfPipeline(
+  { head, operators, end }: PipelineRequest,
+  { describe }: CompilerOptions,
+): Run | undefined {
+  const run = runOf(head.kind === "operator" ? head.node : undefined, operators, "sink" in end ? end.sink : undefined);
   // Even a quick part of a chain tells the next part the positions of its rows.
   return end.kind !== "chunk" && isQuickRun(run, describe) ? undefined : run;
 }
@@ -84,7 +87,7 @@ class PipelineCompiler {
   #output: Expression = constant(undefined);
   #serializesRows = false;
   #isFold = false;
-  /** The code of the operators in the chain that write their own. */
+  /** The code of the row operators that write their own. */
   readonly #customSteps = new Map<RddNode, RowFragments>();
 
   constructor(request: PipelineRequest, options: CompilerOptions) {
@@ -98,7 +101,7 @@ class PipelineCompiler {
   }
 
   compile(): CompiledPipeline {
-    const source = (this.#request.chain.length === 0 ? this.#forwardBlocks() : undefined) ?? this.#loopOverRows();
+    const source = (this.#request.operators.length === 0 ? this.#forwardBlocks() : undefined) ?? this.#loopOverRows();
     const { bindings, inputs, sites } = this.#fn;
     const { optimizations, describe } = this.#options;
     // Capture applies this rewrite to the function's own source, so it is only reported here.
@@ -139,19 +142,19 @@ class PipelineCompiler {
   }
 
   #loopOverRows(): string {
-    const { head, chain, end, isAsync } = this.#request;
+    const { head, operators, end, isAsync } = this.#request;
     const mayRunAhead =
       head.kind === "cached" || (head.kind === "operator" && operatorOf(head.node).mayRunAhead === true);
-    const isChunked = end.kind === "rows" && chain.length === 0 && !isAsync && mayRunAhead;
+    const isChunked = end.kind === "rows" && operators.length === 0 && !isAsync && mayRunAhead;
     const sink = this.#emitEnd(isChunked);
     this.#serializesRows = sink.use?.kind === "unused" || this.#run?.sink !== undefined;
     this.#isFold = sink.releasesArrays !== undefined;
-    for (const node of chain) {
+    for (const node of operators) {
       const operator = operatorOf(node);
       assert(operator.shape === "row", `${node.kind} is a row operator`);
       if ("emit" in operator) this.#customSteps.set(node, operator.emit(new OperatorEmitter(this.#fn, node)));
     }
-    const count = sink.rowCount !== undefined && chain.length === 0 ? this.#knownRowCount() : undefined;
+    const count = sink.rowCount !== undefined && operators.length === 0 ? this.#knownRowCount() : undefined;
     if (count === undefined) this.#fn.counting = this.#counting(isChunked);
     this.#fn.scanRole = scanRoleOf(this.#request, this.#options);
     if (count === undefined) this.#emitRun(sink);
@@ -316,10 +319,10 @@ class PipelineCompiler {
   #lower(scan: Scan, scanned: Expression, sink: EndFragments): Pipeline {
     const steps: Step[] = [];
     const context = { steps, describe: this.#options.describe, newVariable: () => newVariable(this.#fn) };
-    const { head, chain } = this.#request;
+    const { head, operators } = this.#request;
     let row = scanned;
     if (head.kind === "operator") row = withCopies(new PipelineStepBuilder(context, head.node), head.node, row);
-    for (const node of chain) {
+    for (const node of operators) {
       const ir = new PipelineStepBuilder(context, node);
       const operator = operatorOf(node);
       row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
@@ -336,10 +339,10 @@ class PipelineCompiler {
   }
 
   #knownBindings(): ValueInfo[] | undefined {
-    const { chain, end } = this.#request;
+    const { operators, end } = this.#request;
     // A consumer runs between the rows, and nothing is known about it or about an operator's own code.
     if (yields(end) || this.#customSteps.size > 0) return undefined;
-    const owners = end.kind === "fill" ? chain : [...chain, this.#endOwner];
+    const owners = end.kind === "fill" ? operators : [...operators, this.#endOwner];
     return owners.flatMap((owner) => this.#describe(owner));
   }
 
@@ -348,9 +351,9 @@ class PipelineCompiler {
   }
 
   #allocatingOperator(): Owner | undefined {
-    const { chain, end } = this.#request;
+    const { operators, end } = this.#request;
     const hasPool = this.#fired.has("arrayPooling");
-    const owners = end.kind === "sink" && this.#isFold ? [...chain, end.sink] : chain;
+    const owners = end.kind === "sink" && this.#isFold ? [...operators, end.sink] : operators;
     return owners.find((owner) => this.#describe(owner).some((value) => constructsTypedArrays(value, hasPool)));
   }
 }

@@ -28,8 +28,8 @@ let nextId = 0;
 
 /** Returns the same as `compilePipeline`. */
 export function compileCached(request: PipelineRequest, options: CompilerOptions): CompiledPipeline {
-  const { head, chain, end, isAsync, offersRows } = request;
-  const owners = [head.node, ...chain, ownerOfEnd(end) ?? head.node];
+  const { head, operators, end, isAsync, offersRows } = request;
+  const owners = [head.node, ...operators, ownerOfEnd(end) ?? head.node];
   // The functions of a cached node are not part of the pipeline that reads its block.
   const ownerKeys = owners.map((owner) =>
     owner === head.node && head.kind !== "operator" ? "" : keyOfOwner(owner, options),

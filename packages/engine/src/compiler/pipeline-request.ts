@@ -33,7 +33,7 @@ export type PipelineEnd =
 export interface PipelineRequest {
   readonly head: PipelineHead;
   /** The row operators between the head and the end, first to last. */
-  readonly chain: readonly RddNode[];
+  readonly operators: readonly RddNode[];
   readonly end: PipelineEnd;
   readonly isAsync: boolean;
   /** Whether other slots may steal the rows of its run. */

@@ -13,7 +13,7 @@ import { bindingsOf, operatorOf } from "./operator-registry.js";
 export interface Run {
   /** The asynchronous operator at the start of the run, if there is one. */
   readonly calls: RddNode | undefined;
-  readonly chain: readonly RddNode[];
+  readonly operators: readonly RddNode[];
   /** The sink, if it keeps nothing of its rows. Its function is then part of the run. */
   readonly sink: Sink | undefined;
   readonly owners: ReadonlySet<Owner>;
@@ -22,11 +22,11 @@ export interface Run {
 /** Returns the run of a pipeline, which may have no operator. */
 export function runOf(head: RddNode | undefined, all: readonly RddNode[], end: Sink | undefined): Run {
   // An operator that writes its own code, such as `sample`, keeps state between rows.
-  const chain = all.slice(all.findLastIndex((node) => "emit" in operatorOf(node)) + 1);
-  const calls = head !== undefined && chain.length === all.length && callsEachRow(head) ? head : undefined;
+  const operators = all.slice(all.findLastIndex((node) => "emit" in operatorOf(node)) + 1);
+  const calls = head !== undefined && operators.length === all.length && callsEachRow(head) ? head : undefined;
   const sink = end?.operator.dropsRows === true ? end : undefined;
-  const owners = [calls, ...chain, sink].filter((owner) => owner !== undefined);
-  return { calls, chain, sink, owners: new Set(owners) };
+  const owners = [calls, ...operators, sink].filter((owner) => owner !== undefined);
+  return { calls, operators, sink, owners: new Set(owners) };
 }
 
 /** Whether the rows of a run can neither be slow nor draw random numbers. */

@@ -7,9 +7,12 @@ import { bindingsOf, factsOf, operatorOf } from "./operator-registry.js";
 import type { CompilerOptions, PipelineRequest } from "./pipeline-request.js";
 
 /** Returns undefined if the rows of the pipeline are quick. */
-export function scanRoleOf({ head, chain, end }: PipelineRequest, { describe }: CompilerOptions): ScanRole | undefined {
+export function scanRoleOf(
+  { head, operators, end }: PipelineRequest,
+  { describe }: CompilerOptions,
+): ScanRole | undefined {
   const isSlow = (owner: Owner) => bindingsOf(owner).some((_, at) => !takesLinearTime(describe(owner, at)));
-  const hasSlowRows = chain.some(isSlow) || (end.kind === "sink" && isSlow(end.sink));
+  const hasSlowRows = operators.some(isSlow) || (end.kind === "sink" && isSlow(end.sink));
   const operator = operatorOf(head.node);
   if (head.kind !== "operator" || operator.shape !== "partition")
     return hasSlowRows ? { cost: ROW_COST.functions, knowsSize: head.kind === "cached" } : undefined;

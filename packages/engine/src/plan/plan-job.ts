@@ -15,7 +15,8 @@ import type { RddNode } from "../lineage/node.js";
 import type { BindingLocation, BindingScope } from "./binding-scope.js";
 import type { PlannedJob, PlannedStage } from "./planned-job.js";
 import { partitionAdviceOf } from "./sharing-notes.js";
-import { type StageBinding, type StageCompiler, StagePlanner } from "./stage-planner.js";
+import { planPipelines } from "./stage-planner.js";
+import type { StageBinding, StageCompiler } from "./stage-program.js";
 
 export interface PlanRequest {
   readonly node: RddNode;
@@ -107,9 +108,18 @@ function planStage(
   const nodes = stageNodes(root, (node) => metadata.checkpoint(node));
   const barriers = nodes.filter((node) => isBarrier(node) && metadata.checkpoint(node) === undefined);
   for (const node of barriers) requireAllTasks(node, partitions.length, metadata);
-  const planner = new StagePlanner(root, request.scope, end, metadata, partitions, request.compiler);
-  const { sources, pipelines, bindings, sites, passes, allocatingSite, allowsStealing, sharing, randomStream } =
-    planner.takeResult();
+  const {
+    planner,
+    sources,
+    pipelines,
+    bindings,
+    sites,
+    passes,
+    allocatingSite,
+    allowsStealing,
+    sharing,
+    randomStream,
+  } = planPipelines(root, request.scope, end, metadata, partitions, request.compiler);
   const hasRowAction = end.kind === "sink" && end.sink.operator.callsEachRow === true;
   return Object.freeze({
     stageId: request.nextStageId(),

@@ -75,15 +75,16 @@ function canPrecede(node: RddNode, laterSteps: readonly RddNode[]): boolean {
 
 /** Returns the pipelines of a chain. One begins at each asynchronous operator, and after the fan-out. */
 export function partsOf({ steps, fanOut }: RowChain, sink: Sink | undefined, isAsync: boolean): PipelineRequest[] {
-  const parts: { head: PipelineRequest["head"]; chain: RddNode[] }[] = [];
+  const parts: { head: PipelineRequest["head"]; operators: RddNode[] }[] = [];
   for (const step of steps) {
     const input = step.inputs[0] as RddNode;
-    if (callsEachRow(step)) parts.push({ head: { kind: "operator", node: step }, chain: [] });
+    if (callsEachRow(step)) parts.push({ head: { kind: "operator", node: step }, operators: [] });
     else if (parts.length === 0 || input === fanOut)
-      parts.push({ head: { kind: "chunk", node: input }, chain: [step] });
-    else parts.at(-1)?.chain.push(step);
+      parts.push({ head: { kind: "chunk", node: input }, operators: [step] });
+    else parts.at(-1)?.operators.push(step);
   }
-  if (fanOut !== undefined && fanOut === steps.at(-1)) parts.push({ head: { kind: "chunk", node: fanOut }, chain: [] });
+  if (fanOut !== undefined && fanOut === steps.at(-1))
+    parts.push({ head: { kind: "chunk", node: fanOut }, operators: [] });
   return parts.map((part) => ({
     ...part,
     isAsync,

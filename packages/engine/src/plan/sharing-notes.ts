@@ -18,15 +18,15 @@ export interface SharingNote {
 
 /** Returns a note for each function of a pipeline that may be slow. `ofRun` is what keeps the rows of its run. */
 export function notesOf(
-  { head, chain }: PipelineRequest,
+  { head, operators }: PipelineRequest,
   run: Run | undefined,
   ofRun: Obstacle | undefined,
   { describe }: CompilerOptions,
 ): SharingNote[] {
   const mayBeSlow = (node: RddNode) =>
     bindingsOf(node).some((value, at) => typeof value === "function" && !takesConstantTime(describe(node, at)));
-  const stateful = chain.findLast((node) => "emit" in operatorOf(node));
-  const notes = chain.filter(mayBeSlow).map((node): SharingNote => {
+  const stateful = operators.findLast((node) => "emit" in operatorOf(node));
+  const notes = operators.filter(mayBeSlow).map((node): SharingNote => {
     const isInRun = run?.owners.has(node) === true;
     return { site: node.site, obstacle: isInRun ? ofRun : { kind: "laterState", site: stateful?.site } };
   });
