@@ -1,5 +1,5 @@
 /**
- * Tracks the state of this executor's tasks from launch to report. Pure: slot-pool.ts sends the messages.
+ * Tracks the state of this executor's tasks from launch to report. Pure: the slot pool sends the messages.
  *
  * Tasks are forgotten once they end. Duplicate launches are filtered out by SeqWindow.
  */

@@ -13,7 +13,7 @@ import { localDiskError, withLocalDiskFault } from "../io/local-disk-error.js";
 import type { TaskReport } from "../net/reporter.js";
 import { failureOf } from "../shared/failure.js";
 import type { TaskSuccess } from "../shared/slot-messages.js";
-import type { TaskEnding } from "./slot-pool.js";
+import type { TaskEnding } from "./pool-state.js";
 
 export async function reportOf(
   task: TaskSpec,
