@@ -12,8 +12,7 @@ export type TaskWarning = [message: string, code: WarningCode];
 export type Finding = [subject: string, keyToWarning: [key: string, warning: TaskWarning][]];
 
 interface TaskWarnings {
-  warnings?: Map<string, WarningCode> | undefined;
-  findings?: Findings | undefined;
+  readonly state: { readonly warnings: Map<string, WarningCode>; readonly findings: Findings };
 }
 
 /** The protocol's limits on the warnings of one task. */
@@ -32,10 +31,9 @@ export function warnOnce(code: WarningCode, message: string): void {
   checkWarningCode(code);
   const io = thread[RUNNING_TASK_IO];
   if (io === undefined) return;
-  io.warnings ??= new Map();
   // The first warning of each code is always sent, because it may have to fail the action.
-  if (io.warnings.size < TASK_WARNINGS_MAX || ![...io.warnings.values()].includes(code))
-    io.warnings.set(message.slice(0, WARNING_LENGTH_MAX), code);
+  if (io.state.warnings.size < TASK_WARNINGS_MAX || ![...io.state.warnings.values()].includes(code))
+    io.state.warnings.set(message.slice(0, WARNING_LENGTH_MAX), code);
 }
 
 /**
@@ -50,8 +48,7 @@ export function warnIfTasksAgree(code: WarningCode, subject: string, keyToWarnin
   if (io === undefined) return;
   const cut = (text: string) => text.slice(0, WARNING_LENGTH_MAX);
   const entries = [...keyToWarning].slice(0, TASK_WARNINGS_MAX);
-  io.findings ??= new Findings();
-  io.findings.add([
+  io.state.findings.add([
     subject.slice(-WARNING_LENGTH_MAX),
     entries.map(([key, warning]) => [cut(key), [cut(warning), code]]),
   ]);

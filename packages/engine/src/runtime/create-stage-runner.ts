@@ -13,6 +13,7 @@ import type { OpenPipeline } from "./modules/inputs.js";
 import { mapChunk, type RowFunction, TaskRuns } from "./modules/runs.js";
 import { seedCountedInput } from "./partitions/counted-rows.js";
 import { openShared } from "./partitions/shared-inputs.js";
+import type { MapOutput } from "./shuffle/map-output.js";
 import { deserializeHostOf } from "./slot/slot-setups.js";
 import type { CodeHost, StageRunner, TaskOutcome } from "./stage-runner.js";
 import { computeChunkOfChain } from "./stealing/chain-parts.js";
@@ -24,7 +25,7 @@ import { StateWatch } from "./task/state-watch.js";
 import { TaskBindings } from "./task/task-bindings.js";
 import { TaskClasses } from "./task/task-classes.js";
 import { TaskHandles } from "./task/task-handles.js";
-import type { MapOutput, TaskIo } from "./task/task-io.js";
+import type { TaskIo } from "./task/task-io.js";
 import { seedRandom } from "./task/task-random.js";
 import type { PipelineSpec, StageSpec, TaskSpec } from "./task/task-spec.js";
 import { type RunningPipeline, TaskRuntime } from "./task-runtime.js";
@@ -112,7 +113,7 @@ export function createStageRunner(
  */
 function isolated(envelope: Envelope, io: TaskIo): Envelope {
   if (envelope.hasWasmLoader) {
-    io.needsNewThread = true;
+    io.state.needsNewThread = true;
     warnOnce(
       "COSTLY_CAPTURE",
       "a function captures a client that loads WebAssembly, so each of its tasks needs a new thread. Create the client in `await vc.setup(() => ...)`",
@@ -133,18 +134,18 @@ function prepareTask(
   setPartitionId: (partition: number) => void,
   theft: Theft | undefined,
 ): PreparedTask {
-  io.checkConnection = watch.checkConnection;
+  io.state.hooks.checkConnection = watch.checkConnection;
   io.progress.onTick = () => io.checkCancelled();
-  io.loweredErrors = spec.environment?.loweredErrors;
+  io.state.hooks.loweredErrors = spec.environment?.loweredErrors;
   if (spec.hasOpenCalls !== true) io.progress.onDoubledRows = watch.checkEarly;
   const enums = new EnumWatch();
-  io.onEnumMember = enums.onMember;
+  io.state.hooks.onEnumMember = enums.onMember;
   const captured = new CapturedObjects((value) => originOf(value) === "shared");
   const handles = new TaskHandles(io, (id, copy) => {
     captured.add([copy.value]);
     watch.onBroadcast(id, copy);
   });
-  io.accumulators = handles.accumulators;
+  io.state.hooks.accumulators = handles.accumulators;
   const slotHost = deserializeHostOf(host, handles, (id, made) => classes.register(id, made));
   const known = (name: string) => {
     watch.usesSetups ||= name.startsWith(SETUP_PREFIX);
@@ -190,7 +191,7 @@ function prepareTask(
       captured,
       accumulators,
       compute,
-      hasModifiedState: () => io.hasEarlierVariables === true || watch.hasChanges(),
+      hasModifiedState: () => io.state.hasEarlierVariables || watch.hasChanges(),
     };
     const runs = new TaskRuns(owner, definitions);
     const runtime = new TaskRuntime(io, registry, task.inputs, open, deserializeHost, enterPartition, runs);
@@ -221,7 +222,8 @@ function prepareTask(
     if (chain !== undefined) return computeChunkOfChain({ compute }, chain, work, rows, run);
     return start(work.index, [], work.classes, { rows, run }) as Rows;
   };
-  io.rowMapper = (f) => runtimeFor([]).runs.mapper(f, spec.sharesRowFunctions ? bindings.indexOf(f) : undefined);
+  io.state.hooks.rowMapper = (f) =>
+    runtimeFor([]).runs.mapper(f, spec.sharesRowFunctions ? bindings.indexOf(f) : undefined);
   const steal = ({ offerId, work }: Theft) => {
     assert(io.stealing !== undefined, "the host has several slots");
     setPartitionId(work.partition);
@@ -250,7 +252,7 @@ function prepareTask(
       for (const runtime of runtimes.values()) runtime.inputs.commit();
       const updates = handles.accumulators
         .updates()
-        .filter(([, , block]) => io.discardsAccumulators !== true || block !== undefined);
+        .filter(([, , block]) => !io.state.discardsAccumulators || block !== undefined);
       watch.releaseTables();
       return { ...outcomeOf(result), accumulators: updates.length === 0 ? undefined : encodeRows(updates, classes) };
     },

@@ -1,7 +1,8 @@
 /** How a host (a slot thread or a test) runs tasks of a stage. */
 
+import type { MapOutput } from "./shuffle/map-output.js";
 import type { Theft } from "./stealing/stealing-host.js";
-import type { MapOutput, TaskIo } from "./task/task-io.js";
+import type { TaskIo } from "./task/task-io.js";
 import type { StageSpec, TaskSpec } from "./task/task-spec.js";
 
 /** The host services that user code needs in addition to TaskIo. */

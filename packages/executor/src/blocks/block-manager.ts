@@ -12,7 +12,7 @@
 import { assert } from "@volley/engine/lib/assert.js";
 import { STORAGE_FRACTION } from "@volley/engine/lib/memory/executor-size.js";
 import { type StorageLevel, withDisk } from "@volley/engine/lineage/storage-level.js";
-import type { MapOutput, SegmentChunks } from "@volley/engine/runtime/task/task-io.js";
+import type { MapOutput, SegmentChunks } from "@volley/engine/runtime/shuffle/map-output.js";
 import { type BlockId, blockName, parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { BlockChange } from "@volley/engine/wire/messages.js";
 import { planEviction } from "../core/eviction.js";

@@ -5,7 +5,7 @@ import { type FileHandle, open, rename, rm, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { MapOutputFile } from "@volley/engine/runtime/task/task-io.js";
+import type { MapOutputFile } from "@volley/engine/runtime/shuffle/map-output.js";
 import { parseBlockName } from "@volley/engine/wire/block-id.js";
 import { PIECE_BYTES_MAX } from "../io/piece-bytes.js";
 import type { FileRange } from "../io/read-block-file.js";

@@ -54,8 +54,8 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
     // An idle thread pauses only when it next runs JavaScript.
     session.call("Debugger.pause").then(() => thread.wake()),
   ]);
-  const inputFile = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.inputFile`);
-  const pendingRows = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.pendingCalls?.describe()`);
+  const inputFile = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.state.inputFile`);
+  const pendingRows = await session.evaluate(`${globalOf(RUNNING_TASK_IO)}?.state.pendingCalls.describe()`);
   const position = {
     record: typeof pendingRows === "string" ? pendingRows.slice(0, TEXT_LENGTH_MAX) : undefined,
     inputFile: typeof inputFile === "string" ? inputFile.slice(-TEXT_LENGTH_MAX) : undefined,

@@ -7,7 +7,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-metrics.js";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { DiskStore } from "../blocks/disk-store.js";
 import { TaskMapOutput } from "./map-output-file.js";

@@ -8,7 +8,7 @@ import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
-import type { MapOutputFile, MapOutputSink } from "@volley/engine/runtime/task/task-io.js";
+import type { MapOutputFile, MapOutputSink } from "@volley/engine/runtime/shuffle/map-output.js";
 import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";

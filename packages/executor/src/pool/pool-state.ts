@@ -3,7 +3,7 @@
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
-import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-metrics.js";
 import { ROW_GRACE_MS, type TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { CrashReport } from "@volley/engine/wire/crash-report.js";
 import type { LateFailure, TaskProgressReport } from "@volley/engine/wire/messages.js";

@@ -2,7 +2,7 @@
 
 import type { Failure } from "@volley/engine/lib/errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-metrics.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { ExecutorConfig } from "@volley/engine/wire/executor-config.js";
 import { INLINE_RESULT_BYTES_MAX } from "@volley/engine/wire/limits.js";

@@ -12,7 +12,7 @@ export function refuseCapturedConnections(refuse: (error: VolleyError) => void):
   function check(this: Socket): void {
     // An HTTP agent closes its idle sockets by itself, and any response that a task has kept leads to them.
     if (this.listenerCount("agentRemove") > 0) return;
-    const error = runningTaskIo()?.checkConnection?.(this);
+    const error = runningTaskIo()?.state.hooks.checkConnection?.(this);
     if (error === undefined) return;
     // The client is not told, because some would connect again for ever.
     this.removeAllListeners().destroy();

@@ -8,18 +8,17 @@ import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isCloudUrl, isRemote } from "@volley/engine/lib/files/locations.js";
-import type { KeyType } from "@volley/engine/lib/keys/key-types.js";
-import type { Findings } from "@volley/engine/lib/task-warnings.js";
-import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { CallSession } from "@volley/engine/runtime/calls/call-host.js";
 import { attemptOutputName } from "@volley/engine/runtime/files/output-name.js";
 import type { DirectoryHandle } from "@volley/engine/runtime/files/stored-files.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
 import type { StealingHost } from "@volley/engine/runtime/stealing/stealing-host.js";
-import type { FileSplit, OutputFile, SpillFile, TaskIo, TaskMetrics } from "@volley/engine/runtime/task/task-io.js";
+import type { FileSplit, OutputFile, SpillFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { TaskMetrics } from "@volley/engine/runtime/task/task-metrics.js";
 import { currentScan, readProgress, TaskProgress } from "@volley/engine/runtime/task/task-progress.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
+import { TaskState } from "@volley/engine/runtime/task/task-state.js";
 import { type BlockId, blockName } from "@volley/engine/wire/block-id.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
 import { parseVersion } from "@volley/storage/local/versions.js";
@@ -49,12 +48,13 @@ import { stealingHostOf } from "./slot-stealing.js";
 const now = performance.now.bind(performance);
 const crc32 = zlibCrc32 as (bytes: Uint8Array, before?: number) => number;
 
-export interface SlotBlocks {
+export interface SlotServices {
   /** This and `garbage` persist across tasks. */
   readonly outputs: OutputCache;
   readonly garbage: GarbageTracker;
   /** The blocks that were sent with the task. */
   readonly inputBlocks: Map<string, Uint8Array>;
+  readonly useVariablesOf: NonNullable<TaskIo["useVariablesOf"]>;
 }
 
 export class SlotIo implements TaskIo {
@@ -64,12 +64,8 @@ export class SlotIo implements TaskIo {
   readonly partition: number;
   readonly attempt: number;
   readonly executorId: string;
-  inputFile: string | undefined;
-  needsNewThread: boolean | undefined;
-  useVariablesOf: TaskIo["useVariablesOf"];
-  warnings: Map<string, WarningCode> | undefined;
-  findings: Findings | undefined;
-  keyTypes: KeyType[] | undefined;
+  readonly state = new TaskState();
+  readonly useVariablesOf: SlotServices["useVariablesOf"];
   readonly now = now;
   readonly stealing: StealingHost | undefined;
   readonly progress: TaskProgress;
@@ -102,7 +98,9 @@ export class SlotIo implements TaskIo {
   #mapOutput: TaskMapOutput | undefined;
   #scratch: { dispose(): void } | undefined;
 
-  constructor(data: SlotData, channel: SlotChannel, { outputs, garbage, inputBlocks }: SlotBlocks, task: TaskSpec) {
+  constructor(data: SlotData, channel: SlotChannel, shared: SlotServices, task: TaskSpec) {
+    const { outputs, garbage, inputBlocks } = shared;
+    this.useVariablesOf = shared.useVariablesOf;
     this.taskId = task.taskId;
     this.jobId = task.jobId;
     this.stageId = task.stageId;
@@ -171,7 +169,7 @@ export class SlotIo implements TaskIo {
   }
 
   readFile(split: FileSplit): Iterable<Uint8Array> {
-    this.inputFile = split.path;
+    this.state.inputFile = split.path;
     if (split.codec === undefined) currentScan().storedPerByte = 1;
     if (split.codec === undefined) return this.#readStored(split);
     // A compressed file is always read whole.

@@ -13,10 +13,10 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { TASK_FINDINGS_MAX, type TaskWarning } from "@volley/engine/lib/task-warnings.js";
 import { useHiddenClasses } from "@volley/engine/lib/values/hidden-class.js";
 import { conditionError } from "@volley/engine/lib/warning-codes.js";
+import type { MapOutput } from "@volley/engine/runtime/shuffle/map-output.js";
 import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot/slot-setups.js";
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/runtime/stage-runner.js";
 import { MODIFIED_EXIT_CODE } from "@volley/engine/runtime/task/state-messages.js";
-import type { MapOutput } from "@volley/engine/runtime/task/task-io.js";
 import type { StageSpec } from "@volley/engine/runtime/task/task-spec.js";
 import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
 import { failureOf } from "../shared/failure.js";
@@ -243,10 +243,14 @@ class Slot {
     this.running = message;
     this.output.beginTask();
     this.#channel.begin(message.run);
-    const blocks = { outputs: this.#outputs, garbage: this.#garbage, inputBlocks: new Map(message.blocks) };
-    const io = new SlotIo(this.#data, this.#channel, blocks, message.task);
+    const services = {
+      outputs: this.#outputs,
+      garbage: this.#garbage,
+      inputBlocks: new Map(message.blocks),
+      useVariablesOf: this.#variables.useVariablesOf,
+    };
+    const io = new SlotIo(this.#data, this.#channel, services, message.task);
     this.#cancellation = io.cancellation;
-    io.useVariablesOf = this.#variables.useVariablesOf;
     const startedAt = this.#now();
     const succeed = (outcome: TaskOutcome) =>
       this.#end(message, io, () => ({
@@ -307,7 +311,7 @@ class Slot {
 
   #end(message: RunTask, io: SlotIo, last: () => FromSlot): void {
     recordActivity();
-    this.#needsNewThread ||= io.needsNewThread === true;
+    this.#needsNewThread ||= io.state.needsNewThread;
     let outcomeMessage: FromSlot;
     try {
       outcomeMessage = last();
@@ -391,9 +395,9 @@ function shareable(outcome: TaskOutcome, io: SlotIo, shuffleId: number | undefin
         ? undefined
         : { ...mapOutput, bytes: isBytes(mapOutput.bytes) ? io.shared(mapOutput.bytes) : mapOutput.bytes, shuffleId },
     accumulators: accumulators === undefined ? undefined : io.shared(accumulators),
-    warnings: io.warnings && [...io.warnings],
-    findings: io.findings?.list().slice(0, TASK_FINDINGS_MAX),
-    keyTypes: io.keyTypes,
+    warnings: unlessEmpty([...io.state.warnings]),
+    findings: unlessEmpty(io.state.findings.list().slice(0, TASK_FINDINGS_MAX)),
+    keyTypes: unlessEmpty(io.state.keyTypes),
   };
 }
 
@@ -445,4 +449,8 @@ function watchExits(post: (message: FromSlot) => void, slot: Slot): void {
     post({ type: "exiting", code: status, failure: failureOf(lost) });
     exit(code);
   }) as typeof process.exit;
+}
+
+function unlessEmpty<T>(items: T[]): T[] | undefined {
+  return items.length === 0 ? undefined : items;
 }

@@ -44,12 +44,12 @@ export async function deferTermination<T>(call: () => Promise<T>): Promise<T> {
  */
 export function replaceThread(): void {
   const io = runningTaskIo();
-  if (io !== undefined) io.needsNewThread = true;
+  if (io !== undefined) io.state.needsNewThread = true;
 }
 
 /** Returns an object that calls `f` for vectors of rows, with the help of idle slots. Call it in a task. */
 export function rowMapper(f: (row: never) => unknown): RowMapper {
-  const mapper = runningTaskIo()?.rowMapper?.(f);
+  const mapper = runningTaskIo()?.state.hooks.rowMapper?.(f);
   assert(mapper !== undefined, "a task is running");
   return mapper;
 }

@@ -7,5 +7,5 @@ import { runningTaskIo } from "@volley/engine/runtime/task/task-context.js";
  */
 export function discardAccumulatorUpdates(): void {
   const io = runningTaskIo();
-  if (io !== undefined) io.discardsAccumulators = true;
+  if (io !== undefined) io.state.discardsAccumulators = true;
 }

@@ -2,10 +2,12 @@
 
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { MapOutput } from "@volley/engine/runtime/shuffle/map-output.js";
 import { segmentOf } from "@volley/engine/runtime/shuffle/segment-of.js";
 import { SpillHistory } from "@volley/engine/runtime/spill/spill-history.js";
-import type { FileSplit, MapOutput, OutputFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
+import type { FileSplit, OutputFile, TaskIo } from "@volley/engine/runtime/task/task-io.js";
 import { TaskProgress } from "@volley/engine/runtime/task/task-progress.js";
+import { TaskState } from "@volley/engine/runtime/task/task-state.js";
 import { blockName } from "@volley/engine/wire/block-id.js";
 
 /** Files, cached partitions and sources by name. */
@@ -90,6 +92,7 @@ export function localTaskIo(
   return {
     ...ids,
     executorId: "local",
+    state: new TaskState(),
     now: () => performance.now(),
     metrics: store.metrics,
     progress: new TaskProgress(),

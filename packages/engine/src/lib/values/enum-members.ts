@@ -24,7 +24,7 @@ export interface EnumClass {
   readonly names: readonly string[];
 }
 
-const thread = globalThis as { [RUNNING_TASK_IO]?: { onEnumMember?: ((member: object) => void) | undefined } };
+const thread = globalThis as { [RUNNING_TASK_IO]?: { state: { hooks: { onEnumMember?(member: object): void } } } };
 const prototypeToEnum = new WeakMap<object, EnumClass | undefined>();
 
 /** Returns the class with this prototype, if it has members. */
@@ -42,7 +42,7 @@ export function enumNameOf(value: unknown, prototype: object | null): string | u
 
 /** Call it when a row gets a member instead of a copy, so that the running task warns if it modifies the member. */
 export function shareEnumMember(member: object): object {
-  thread[RUNNING_TASK_IO]?.onEnumMember?.(member);
+  thread[RUNNING_TASK_IO]?.state.hooks.onEnumMember?.(member);
   return member;
 }
 

@@ -14,7 +14,7 @@ import { type CallFailures, FailuresOfTask } from "./call-failures.js";
 import type { CallSession, LimitUse, RateLimit } from "./call-host.js";
 import { isProgrammingError, statusOf } from "./http-errors.js";
 import { mapInOrder } from "./map-in-order.js";
-import { PendingCalls } from "./pending-calls.js";
+import type { PendingCalls } from "./pending-calls.js";
 import { slowStart } from "./slow-start.js";
 
 /** `mapValues` passes the value of a pair to the user's functions, and keeps its key. */
@@ -95,8 +95,7 @@ export class Caller {
     this.scan = scope.scan;
     this.#failures = scope.failures;
     this.#scope = scope;
-    io.pendingCalls ??= new PendingCalls();
-    this.#pending = io.pendingCalls;
+    this.#pending = io.state.pendingCalls;
   }
 
   get session(): CallSession {

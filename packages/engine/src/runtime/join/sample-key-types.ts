@@ -10,8 +10,7 @@ const TYPES_PER_INPUT_MAX = 4;
 
 /** Adds the types to the task's report, unless it has those of this input. */
 export function sampleKeyTypes(io: TaskIo, site: number, input: number, batch: BatchView): void {
-  io.keyTypes ??= [];
-  const { keyTypes } = io;
+  const { keyTypes } = io.state;
   if (batch.rowCount === 0 || keyTypes.some((known) => known.site === site && known.input === input)) return;
   const types = typesOf(batch);
   if (keyTypes.length + types.length <= KEY_TYPES_MAX) {

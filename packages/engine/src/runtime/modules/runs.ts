@@ -33,7 +33,7 @@ export class TaskRuns {
     return runChain(this.task, spec, () => this.#work("pipeline", pipeline, isObserved), input);
   }
 
-  /** See `TaskIo.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
+  /** See `TaskHooks.rowMapper`. `binding` is the index of `f` in the stage, if other slots may call it. */
   mapper(f: RowFunction, binding: number | undefined): RowMapper {
     const run = new OwnedRun(this.task, this.#work("function", binding ?? 0, false), { needsTrial: false });
     if (binding === undefined) run.keepRows();

@@ -3,7 +3,8 @@
 import { assert } from "../../lib/assert.js";
 import { StorageLevel } from "../../lineage/storage-level.js";
 import { blockName } from "../../wire/block-id.js";
-import type { CacheOutcome, TaskIo } from "../task/task-io.js";
+import type { TaskIo } from "../task/task-io.js";
+import type { CacheOutcome } from "../task/task-metrics.js";
 import { generatorOf, useGenerator } from "../task/task-random.js";
 import type { TaskInput } from "../task/task-spec.js";
 
@@ -60,13 +61,14 @@ function beginComputation(io: TaskIo, { block, level }: CachedInput): () => void
   // The task's own numbers then do not depend on whether it computed the partition or found it in the cache.
   const { rddId: id, partition, version } = block;
   const ofTask = useGenerator(generatorOf({ kind: "cachedRdd", id, partition, version }));
-  const endCounting = level === StorageLevel.NONE.name ? undefined : io.accumulators?.countForBlock(blockName(block));
+  const endCounting =
+    level === StorageLevel.NONE.name ? undefined : io.state.hooks.accumulators?.countForBlock(blockName(block));
   const restoreVariables = io.useVariablesOf?.(id);
-  const hadEarlierVariables = io.hasEarlierVariables;
-  io.hasEarlierVariables ||= restoreVariables !== undefined;
+  const hadEarlierVariables = io.state.hasEarlierVariables;
+  io.state.hasEarlierVariables ||= restoreVariables !== undefined;
   return () => {
     restoreVariables?.();
-    io.hasEarlierVariables = hadEarlierVariables;
+    io.state.hasEarlierVariables = hadEarlierVariables;
     endCounting?.();
     useGenerator(ofTask);
     if (level !== StorageLevel.NONE.name) io.unlockCached?.(block);

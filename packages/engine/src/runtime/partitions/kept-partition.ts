@@ -107,7 +107,7 @@ export class KeptPartition {
         throw new VolleyError("BLOCK_CORRUPT", "some of the rows that an earlier job has kept are lost");
       for (const { bytes, ends, inputFile } of piece) {
         io.checkCancelled();
-        io.inputFile = inputFile;
+        io.state.inputFile = inputFile;
         const decoder = new ValueDecoder(classes);
         decoder.attach(bytes);
         for (const [index, end] of ends.entries()) yield decoder.decode(ends[index - 1] ?? 0, end);
@@ -156,7 +156,7 @@ export class KeptPartition {
     if (transfer === undefined || this.#isComplete) return result;
     const { io } = this.#task;
     const startMs = io.now();
-    const isAdded = transfer.add(result.value, io.inputFile, this.#kept.isObserved);
+    const isAdded = transfer.add(result.value, io.state.inputFile, this.#kept.isObserved);
     this.#encodingMs += io.now() - startMs;
     this.#rows++;
     const isFull = transfer.bytes >= PIECE_BYTES;

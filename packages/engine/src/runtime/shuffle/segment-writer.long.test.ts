@@ -3,7 +3,8 @@ import { LocalStore, localTaskIo } from "@volley/testkit/engine/local-task-io.js
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeRows } from "../../columnar/block-reader.js";
-import type { MapOutput, SpillFile, TaskIo } from "../task/task-io.js";
+import type { MapOutput } from "../shuffle/map-output.js";
+import type { SpillFile, TaskIo } from "../task/task-io.js";
 import { readSegmentBatches } from "./packed-segments.js";
 import { segmentOf } from "./segment-of.js";
 import { CHUNK_BYTES, SegmentWriter } from "./segment-writer.js";

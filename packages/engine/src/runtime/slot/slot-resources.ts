@@ -29,7 +29,7 @@ export function hasSlotResources(): boolean {
 export function slotResource<T>(key: string, create: () => T, dispose?: (resource: Awaited<T>) => unknown): T {
   const existing = resources.get(key);
   if (existing !== undefined) return existing.value as T;
-  runningTaskIo()?.accumulators?.serveLaterTasks();
+  runningTaskIo()?.state.hooks.accumulators?.serveLaterTasks();
   const value = createWatched(create);
   const resource = { value, dispose };
   resources.set(key, resource);

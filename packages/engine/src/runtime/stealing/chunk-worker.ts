@@ -131,8 +131,8 @@ export class RunningChunk {
     run.calls = { failures, concurrency: chunk.concurrency, scan: unreadScan() };
     this.outputs = task.compute(work, this.#decode(chunk), run);
     this.#worker = worker;
-    this.#start = { ms: io.now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), inputFile: io.inputFile };
-    io.inputFile = chunk.inputFile;
+    this.#start = { ms: io.now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), inputFile: io.state.inputFile };
+    io.state.inputFile = chunk.inputFile;
   }
 
   /** Returns the number of rows that were begun, and the time for which they kept the thread busy. */
@@ -141,7 +141,7 @@ export class RunningChunk {
     const { busyMs, targetMs } = this.#times();
     const fitting = Math.floor((this.#rows * targetMs) / Math.max(busyMs, Number.EPSILON));
     worker.rowsWanted = Math.max(1, Math.min(fitting, GROWTH_MAX * worker.rowsWanted));
-    worker.task.io.inputFile = this.#start.inputFile;
+    worker.task.io.state.inputFile = this.#start.inputFile;
     return { rows: this.#rows, workMs: Math.max(0, busyMs - this.sinkMs - this.decodeMs) };
   }
 

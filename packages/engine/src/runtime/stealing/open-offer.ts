@@ -2,7 +2,7 @@
 
 import { decodeRows } from "../../columnar/block-reader.js";
 import { decodeValue } from "../../columnar/values/value-codec.js";
-import { Findings, warnOnce } from "../../lib/task-warnings.js";
+import { warnOnce } from "../../lib/task-warnings.js";
 import { type CallFailures, replayCalls } from "../calls/call-failures.js";
 import type { AccumulatorUpdate } from "../task/task-accumulators.js";
 import { PROGRESS } from "../task/task-progress.js";
@@ -55,7 +55,7 @@ export class OpenOffer {
 
   /** Returns false if the row must stay with the owner, after all rows before it. */
   add(row: unknown): boolean {
-    const isAdded = this.#worker.transfer.add(row, this.#worker.task.io.inputFile);
+    const isAdded = this.#worker.transfer.add(row, this.#worker.task.io.state.inputFile);
     this.isOver ||= !isAdded;
     if (isAdded) this.#countUnsent(1);
     return isAdded;
@@ -117,8 +117,7 @@ export class OpenOffer {
     const { host, task } = this.#worker;
     for (const { warnings = [], findings = [], accumulators } of this.#id === undefined ? [] : host.close(this.#id)) {
       for (const [message, code] of warnings) warnOnce(code, message);
-      if (findings.length > 0) task.io.findings ??= new Findings();
-      for (const finding of findings) task.io.findings?.add(finding);
+      for (const finding of findings) task.io.state.findings.add(finding);
       if (accumulators !== undefined)
         task.accumulators.add(decodeRows(accumulators, task.classes) as AccumulatorUpdate[]);
     }

@@ -7,7 +7,7 @@ import { runningTaskIo } from "./task-context.js";
 /** Whether the running task must stop at a condition, because the option `warnings` has not lowered it. */
 export function stopsAt(code: DefaultErrorCode): boolean {
   const io = runningTaskIo();
-  return io !== undefined && io.loweredErrors?.includes(code) !== true;
+  return io !== undefined && io.state.hooks.loweredErrors?.includes(code) !== true;
 }
 
 /** Throws, unless the error has been lowered. The task also reports it at its end, in case a user's function catches it. */

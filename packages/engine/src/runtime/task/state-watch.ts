@@ -166,14 +166,14 @@ export class StateWatch {
   #report({ variable: { label, place }, subject, onChange }: Watch): void {
     onChange?.();
     if (subject === "broadcast") return failAtSharedData(this.#io, modifiedBroadcast(label, place));
-    if (subject === "global" && stopsAt("CAPTURE_MODIFIED")) this.#io.needsNewThread = true;
+    if (subject === "global" && stopsAt("CAPTURE_MODIFIED")) this.#io.state.needsNewThread = true;
     failTask("CAPTURE_MODIFIED", modifiedCopy(label, place));
   }
 }
 
 /** The slot is replaced, so that later actions neither read the changed data nor miss the same change. */
 export function failAtSharedData(io: TaskIo, message: string): void {
-  if (stopsAt("SHARED_DATA_MODIFIED")) io.needsNewThread = true;
+  if (stopsAt("SHARED_DATA_MODIFIED")) io.state.needsNewThread = true;
   failTask("SHARED_DATA_MODIFIED", message);
 }
 

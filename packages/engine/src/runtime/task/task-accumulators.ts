@@ -54,7 +54,8 @@ export class TaskAccumulators {
    * nothing is copied when a row passes from one partition's functions to another's.
    */
   instanceOf(id: number, zero: AccumulatorLike): AccumulatorLike {
-    const target = () => ((this.#servesLaterTasks && runningTaskIo()?.accumulators) || this).#totalOf(id, zero);
+    const target = () =>
+      ((this.#servesLaterTasks && runningTaskIo()?.state.hooks.accumulators) || this).#totalOf(id, zero);
     const accumulator = this.#idToAccumulator.get(id) ?? forwardingTo(zero, target);
     this.#idToAccumulator.set(id, accumulator);
     this.#idToZero.set(id, zero);

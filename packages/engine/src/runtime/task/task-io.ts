@@ -9,19 +9,16 @@
 
 import type { ErrorDetails } from "../../lib/errors.js";
 import { type FailedFetch, VolleyError } from "../../lib/errors.js";
-import type { KeyType } from "../../lib/keys/key-types.js";
-import type { Findings } from "../../lib/task-warnings.js";
-import type { WarningCode } from "../../lib/warning-codes.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession } from "../calls/call-host.js";
-import type { PendingCalls } from "../calls/pending-calls.js";
 import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
-import type { FrequentKey } from "../shuffle/key-sampler.js";
+import type { MapOutputSink } from "../shuffle/map-output.js";
 import type { SpillHistory } from "../spill/spill-history.js";
-import type { RowMapper, StealingHost } from "../stealing/stealing-host.js";
-import type { TaskAccumulators } from "./task-accumulators.js";
+import type { StealingHost } from "../stealing/stealing-host.js";
+import type { TaskMetrics } from "./task-metrics.js";
 import type { TaskProgress } from "./task-progress.js";
+import type { TaskState } from "./task-state.js";
 
 /** A byte range of a file, as planned by the driver. Files with a `codec` are never split. */
 export interface FileSplit {
@@ -43,59 +40,6 @@ export interface FileSplit {
   readonly chunkBytes?: number | undefined;
   /** Whether a chunk may overwrite the one before it. */
   readonly reusesBuffer?: boolean | undefined;
-}
-
-/** The output of a map task: one segment per reduce partition, concatenated in memory or in a file. */
-export interface MapOutput {
-  /**
-   * All segments. Each is packed rows (packed-segments.ts), independent blocks (Arrow IPC streams), or both. An output
-   * with packed rows has an extra, last segment for their schemas. Slots use a SharedArrayBuffer.
-   */
-  readonly bytes: Uint8Array | MapOutputFile;
-  /**
-   * The reduce partitions that have rows, in ascending order. Set only when there are few of them, in which case
-   * `offsets`, `rows` and `checksums` cover only these. Otherwise, thousands of small files shuffled to as many
-   * partitions would produce millions of empty segments.
-   */
-  readonly partitions?: Uint32Array | undefined;
-  /** Byte offsets into `bytes`, one more than there are segments; an empty segment has no bytes. */
-  readonly offsets: Float64Array;
-  /** Rows of each segment. */
-  readonly rows: Float64Array;
-  /**
-   * The crc32 of each segment or, for a segment with several chunks, the crc32 of the chunks' checksums. If a later
-   * attempt has a different checksum, it produced different rows.
-   */
-  readonly checksums: Uint32Array;
-  /** The locations of the blocks that make up the segments. Set only if some segment has more than one block. */
-  readonly chunks?: SegmentChunks | undefined;
-  /** An order-independent digest of the keys. Set only if every row has a distinct key. */
-  readonly keys?: number | undefined;
-  readonly frequentKey?: FrequentKey | undefined;
-  /** The points at which the task's tables spilled, if any, as recorded by SpillHistory. */
-  readonly spills?: readonly number[] | undefined;
-}
-
-/** The blocks of all segments of a map output. A block is the unit of reading and checksum verification. */
-export interface SegmentChunks {
-  /** Byte offsets into the output, one more than there are chunks. */
-  readonly offsets: Float64Array;
-  /** crc32 of each. */
-  readonly checksums: Uint32Array;
-}
-
-/** A map output on the disk of the executor whose task wrote it. */
-export interface MapOutputFile {
-  readonly path: string;
-  readonly byteLength: number;
-  /** The checksum of the whole file. */
-  readonly crc32: number;
-}
-
-/** Writes a map output sequentially. If it has not been closed when the task ends, the file is removed. */
-export interface MapOutputSink {
-  write(bytes: Uint8Array): void;
-  close(): MapOutputFile;
 }
 
 /** One output file of a task, under a name that no other attempt shares; the driver renames it when it accepts the attempt. */
@@ -138,33 +82,6 @@ export interface SpillFile {
   remove(): void;
 }
 
-/** A rejection is a computed partition for which the cache had no room. */
-export type CacheOutcome = "cacheHits" | "cacheMisses" | "cacheRejections";
-
-export interface TaskMetrics {
-  rowsRead: number;
-  bytesRead: number;
-  shuffleBytesRead: number;
-  shuffleRowsRead: number;
-  shuffleBytesWritten: number;
-  shuffleRowsWritten: number;
-  spilledBytes: number;
-  cacheHits: number;
-  cacheMisses: number;
-  resultBytes: number;
-  /** The estimated time for copying the values that joins and similar operators repeat. */
-  copyMs?: number;
-  /** The rows that other slots have computed for the task, and their time. */
-  stolenRows?: number;
-  stolenMs?: number;
-  /** The rows that the task has processed, apart from those whose asynchronous calls failed or had a stored result. */
-  rowsDone?: number;
-  rowsFailed?: number;
-  rowsReused?: number;
-  /** Counts by RDD id, such as `cacheHits.7`. */
-  [byRdd: `${CacheOutcome}.${number}`]: number;
-}
-
 /** How a host that can cancel tasks tells user code about it. */
 export interface TaskCancellation {
   /** Aborted when the task is cancelled. */
@@ -177,50 +94,8 @@ export interface TaskCancellation {
   deferTermination?(): () => void;
 }
 
-export interface TaskIo {
-  readonly taskId: number;
-  readonly jobId: number;
-  readonly stageId: number;
-  readonly partition: number;
-  readonly attempt: number;
-  readonly executorId: string;
-  readonly memory: TaskMemory;
-  readonly spills: SpillHistory;
-  readonly metrics: TaskMetrics;
-  readonly progress: TaskProgress;
-  readonly cancellation?: TaskCancellation;
-  /** Undefined if no other slot may steal from this task. */
-  readonly stealing?: StealingHost | undefined;
-  /** Set by the task. Idle slots share the calls of `f` if it is one of the `rowFunctions` of a `mapBatchesAsync`. */
-  rowMapper?: ((f: (row: never) => unknown) => RowMapper) | undefined;
-  /** Reads a monotonic clock, in milliseconds. */
-  readonly now: () => number;
-  /** The path of the last file that was passed to `readFile`. The errors of user functions name it. */
-  inputFile?: string | undefined;
-  /** Set by the first asynchronous operator. */
-  pendingCalls?: PendingCalls | undefined;
-  /** Set once the functions of `vc.setup` have run. */
-  accumulators?: TaskAccumulators | undefined;
-  /** Set by a task that reports only the accumulator updates of the partitions that it has cached. */
-  discardsAccumulators?: boolean | undefined;
-  /** Set by a task that has left its thread in a state that later tasks must not see. */
-  needsNewThread?: boolean | undefined;
-  /** Set by the task. See `StageEnvironment`. */
-  loweredErrors?: readonly WarningCode[] | undefined;
-  /** Gives `process.env` the variables with which an RDD was first cached, if they differ. Returns the function that undoes that. */
-  useVariablesOf?: ((rddId: number) => (() => void) | undefined) | undefined;
-  /** Set meanwhile. Another slot would compute rows with the current variables. */
-  hasEarlierVariables?: boolean | undefined;
-  /** The messages that were passed to `warnOnce`. */
-  warnings?: Map<string, WarningCode> | undefined;
-  /** What was passed to `warnIfTasksAgree`. */
-  findings?: Findings | undefined;
-  keyTypes?: KeyType[] | undefined;
-  /** Set by the task. Returns an error if a socket that has just connected belongs to its copy of a captured client. */
-  checkConnection?: ((socket: object) => VolleyError | undefined) | undefined;
-  /** Set by the task. It is called when a row gets the member of an enum, which other rows share. */
-  onEnumMember?: ((member: object) => void) | undefined;
-
+/** The blocks of executors and of the driver. */
+interface TaskBlocks {
   /** Reads a block that must exist (source, broadcast or class), waiting until it has been fetched. */
   readBlock(id: BlockId): Uint8Array;
   /**
@@ -240,6 +115,10 @@ export interface TaskIo {
    * arrive as several blocks. `mapRange` is [from, until).
    */
   readSegments(shuffleId: number, reducePartition: number, mapRange?: readonly [number, number]): Iterable<Uint8Array>;
+}
+
+/** The files of users, and those of the executor. */
+interface TaskFiles {
   /**
    * Reads a file from `start` to its end in chunks of up to about 1 MiB, decompressing if the split has a codec. The
    * caller stops iterating when it has read enough. Remote files are fetched ahead only for `length` bytes.
@@ -256,13 +135,35 @@ export interface TaskIo {
   readObject?(directory: DirectoryHandle, name: string): Uint8Array | undefined;
   /** Creates or replaces an object, atomically and durably. */
   writeObject?(directory: DirectoryHandle, name: string, bytes: Uint8Array): void;
-  /** Called by each asynchronous operator. A host without timers supports no option but `concurrency` and `onError`. */
-  startCalls?(): CallSession;
   createSpill(): SpillFile;
   /** Creates the private directory of the task or of its slot, if necessary, and returns its path. */
   scratchDirectory?(scope: "task" | "slot"): string;
   /** A file for the task's map output. Hosts that keep all outputs in memory have none. */
   createMapOutput?(): MapOutputSink;
+}
+
+export interface TaskIo extends TaskBlocks, TaskFiles {
+  readonly taskId: number;
+  readonly jobId: number;
+  readonly stageId: number;
+  readonly partition: number;
+  readonly attempt: number;
+  readonly executorId: string;
+  readonly state: TaskState;
+  readonly memory: TaskMemory;
+  readonly spills: SpillHistory;
+  readonly metrics: TaskMetrics;
+  readonly progress: TaskProgress;
+  readonly cancellation?: TaskCancellation;
+  /** Undefined if no other slot may steal from this task. */
+  readonly stealing?: StealingHost | undefined;
+  /** Reads a monotonic clock, in milliseconds. */
+  readonly now: () => number;
+  /** Gives `process.env` the variables with which an RDD was first cached, if they differ. Returns the function that undoes that. */
+  readonly useVariablesOf?: (rddId: number) => (() => void) | undefined;
+
+  /** Called by each asynchronous operator. A host without timers supports no option but `concurrency` and `onError`. */
+  startCalls?(): CallSession;
   /**
    * Runs a program without a shell, writes `input` to its stdin and returns its stdout. Throws PROCESS_FAILED if the
    * exit status is not 0.

@@ -52,7 +52,7 @@ export function userFailure(
         ...error.details,
         ...ofRow,
         ...failureDetails(io, site, record),
-        inputFile: record === undefined ? undefined : io.inputFile,
+        inputFile: record === undefined ? undefined : io.state.inputFile,
       },
     });
   }
@@ -67,7 +67,7 @@ export function userFailure(
     details: {
       ...failureDetails(io, site, record),
       ...ofRow,
-      inputFile: io.inputFile,
+      inputFile: io.state.inputFile,
     },
   });
 }

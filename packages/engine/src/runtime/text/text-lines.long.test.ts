@@ -1,7 +1,8 @@
 import { isUtf8 } from "node:buffer";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { FileSplit, TaskIo, TaskMetrics } from "../task/task-io.js";
+import type { FileSplit, TaskIo } from "../task/task-io.js";
+import type { TaskMetrics } from "../task/task-metrics.js";
 import { readPositionedLines } from "./positioned-lines.js";
 import { readLines } from "./text-lines.js";
 
