@@ -20,7 +20,8 @@ import { parseWriteOptions, type WriteStreamOptions } from "./query/write-option
 import { CustomSourceAdapter } from "./sources/custom-source.js";
 import { returnedRdd } from "./sources/returned-rdd.js";
 import { BuiltInSource, type CustomSource, type Source } from "./sources/source.js";
-import { type StreamingDataFrame, streamingFrame } from "./streaming-data-frame.js";
+import type { StreamingDataFrame } from "./streaming-data-frame.js";
+import { streamingFrame } from "./streaming-frame-class.js";
 import { LookupTable, StreamTable } from "./table.js";
 
 /** The options of a stream-stream join. */
@@ -403,11 +404,11 @@ export class DataStream<T> {
    * @experimental
    */
   toDF<U>(this: DataStream<U>, session: SqlSession): StreamingDataFrame<StoredAs<U>>;
-  toDF(session: SqlSession, schema?: unknown): unknown {
+  toDF(session: SqlSession, schema?: unknown): StreamingDataFrame {
     const stream = {
       context: this.#context,
       node: withoutEventTime(this.#node),
-      derive: (node: StreamNode) => this.#derive(node),
+      derive: <U>(node: StreamNode) => this.#derive<U>(node),
     };
     return streamingFrame(stream, session, schema);
   }
