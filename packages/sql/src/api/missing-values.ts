@@ -90,7 +90,7 @@ function failingOnNull({ name, value }: Item, type: SqlType): Bound {
 
 /** A Date is its time in UTC in a column without a zone. As text, it does not depend on the session's zone. */
 function constantOf(value: FillValue | null, type: SqlType, builder: QueryBuilder): Bound {
-  const parameter = builder.parameterNode(value instanceof Date ? value.toISOString() : value);
+  const parameter = builder.parameters.add(value instanceof Date ? value.toISOString() : value);
   return template([parameter], (sql) => `CAST(${sql} AS ${type.sql})`);
 }
 

@@ -300,9 +300,11 @@ export async function repartition(
     estimatedRows: builder.largestTableRows(),
     label: "the result of repartition",
     mayVary: true,
-    rows: () => builder.rowsOf(input),
+    rows: () => builder.planner.rowsOf(input),
     whole: "it calls repartition",
-    scan: async () => ({ source: { kind: "repartition", plan: await builder.logicalPlan(input), count, keys } }),
+    scan: async () => ({
+      source: { kind: "repartition", plan: await builder.planner.logicalPlan(input), count, keys },
+    }),
   };
   return builder.storedFrame({ table, columns: input.columns });
 }

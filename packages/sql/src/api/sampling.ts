@@ -26,7 +26,7 @@ export function fractionOfStratum(
 ): Fraction {
   const column = scopeOf(input).find(name, undefined);
   const branches = strata.flatMap(([value, fraction]) => [
-    call<Bound>("IS NOT DISTINCT FROM", column, builder.parameterNode(value)),
+    call<Bound>("IS NOT DISTINCT FROM", column, builder.parameters.add(value)),
     double(fraction),
   ]);
   return branches.length === 0 ? 0 : call("CASE", ...branches, double(0));

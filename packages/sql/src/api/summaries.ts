@@ -69,7 +69,7 @@ export async function pivot(
     // As a DOUBLE, 0.1 equals no FLOAT.
     const isCast = isText || type.id === "FLOAT";
     const isValue = template(
-      [pivoted.value, builder.parameterNode(value)],
+      [pivoted.value, builder.parameters.add(value)],
       (x, constant) => `${x} IS NOT DISTINCT FROM ${isCast ? `CAST(${constant} AS ${type.sql})` : constant}`,
     );
     return computed.map(({ name, value: result, declared }, index): Item => {
@@ -119,7 +119,7 @@ export async function quantiles(
       );
     if (fractions.length === 0) return literal("[]");
     return template<Bound>(
-      [call("as_double", columnNode(column)), builder.parameterNode(fractions)],
+      [call("as_double", columnNode(column)), builder.parameters.add(fractions)],
       (x, list) => `coalesce(quantile_disc(nullif(${x}, CAST('NaN' AS DOUBLE)), ${list}), [])`,
     );
   });

@@ -45,7 +45,7 @@ export async function summarizeKeys(action: Action, given: QueryNode, keys: read
     const tests = forms.flatMap((form, index) => {
       const range = strings.slice(2 * index, 2 * index + 2);
       if (form === undefined || !range.every((bound) => typeof bound === "string" && !bound.includes("\0"))) return [];
-      const [low, high] = range.map((bound) => form.fromText(builder.parameter(bound)));
+      const [low, high] = range.map((bound) => form.fromText(builder.parameters.sql(bound)));
       return `${names[index]} >= ${low} AND ${names[index]} <= ${high}`;
     });
     return tests.join(" AND ") || "TRUE";

@@ -238,7 +238,7 @@ export class BoundQuery {
   }
 
   optimizedPlan(): Promise<LogicalPlan> {
-    return this.#builder.optimizedPlan(this.frame);
+    return this.#builder.planner.optimizedPlan(this.frame);
   }
 
   /** Returns what the query's tables have read, once it has run. */
@@ -257,8 +257,8 @@ export class BoundQuery {
   async #runner(distribution: Distribution, size: TaskSize): Promise<StageRunner> {
     const builder = this.#builder;
     const query = await ("slots" in distribution
-      ? builder.compileWhole(this.frame, distribution.slots)
-      : builder.compile(this.frame, size.mayEnlargeSplits));
+      ? builder.planner.compileWhole(this.frame, distribution.slots)
+      : builder.planner.compile(this.frame, size.mayEnlargeSplits));
     return new StageRunner(query, builder.action, size.broadcastShare);
   }
 
@@ -268,7 +268,9 @@ export class BoundQuery {
 
   /** Returns a function that replaces the generated names in a text with those that the user knows. */
   #labeler(runner: StageRunner): (text: string) => string {
-    const label = columnLabeler(runner.logicalPlan, namesOf(this.columns), (scan) => this.#builder.namesOfTable(scan));
+    const label = columnLabeler(runner.logicalPlan, namesOf(this.columns), (scan) =>
+      this.#builder.planner.namesOfTable(scan),
+    );
     return (text) => label(this.#builder.restoreNames(text));
   }
 
@@ -339,7 +341,7 @@ export class BoundQuery {
     use: (rdd: RDD<T>, partitions: number) => R | Promise<R>,
   ): Promise<R> {
     const id = String(nextQueryId++);
-    const hide = this.#builder.parametersHider(this.frame);
+    const hide = this.#builder.parameters.hider(this.frame);
     const post = (root: Relation) => this.#postPlan(id, distribution, runner, root, hide);
     const { context, site } = this.#builder.action;
     const result = await runner.runStages(post, (message) =>

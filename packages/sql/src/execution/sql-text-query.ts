@@ -206,7 +206,7 @@ function withParameters(tree: QueryTree, { parameters }: TextQuery, builder: Que
   const identifierOf = (name: string) => {
     const key = keyOf(name);
     if (key === undefined) throw new VolleyError("SQL_ANALYSIS", `the parameter $${name} has no value`);
-    const identifier = identifiers.get(key) ?? builder.parameter(parameters[key], key).slice(1);
+    const identifier = identifiers.get(key) ?? builder.parameters.sql(parameters[key], key).slice(1);
     if (!isValidDate(parameters[key]) || builder.action.settings.timeZone === "UTC" || grouped.has(name))
       identifiers.set(key, identifier);
     return identifier;
@@ -216,7 +216,10 @@ function withParameters(tree: QueryTree, { parameters }: TextQuery, builder: Que
     const [operand, list, another] = node.children ?? [];
     const items = parameterIn(list);
     if (/^COMPARE_(NOT_)?IN$/.test(node.type) && another === undefined && Array.isArray(items)) {
-      const bind = (value: unknown) => ({ ...list, identifier: builder.parameter(value, list!.identifier).slice(1) });
+      const bind = (value: unknown) => ({
+        ...list,
+        identifier: builder.parameters.sql(value, list!.identifier).slice(1),
+      });
       if (items.length === 0) return { ...bind(node.type === "COMPARE_NOT_IN"), alias: node.alias };
       return { ...node, children: [rewrite(operand, replace), ...items.map(bind)] };
     }

@@ -108,7 +108,7 @@ async function usesIn(frame: Frame, builder: QueryBuilder): Promise<WrittenUses 
   };
   const { analyzer } = builder.action;
   const { sql } = await builder.print(frame, markedScan);
-  const plan = await boundPlan(analyzer, sql, await constantsOf(analyzer, bindParameters(builder.parameters)));
+  const plan = await boundPlan(analyzer, sql, await constantsOf(analyzer, bindParameters(builder.parameters.all)));
   return plan && writtenUses(plan, marked);
 }
 

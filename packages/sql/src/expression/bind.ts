@@ -81,7 +81,7 @@ function grouped(node: TemplateNode<Expression>, operands: readonly Bound[]): Bo
 }
 
 function bindValue({ value, source }: ValueNode, builder: Binder): Bound {
-  const parameter = builder.parameterNode(value, { isChecked: source === "text" });
+  const parameter = builder.parameters.add(value, { isChecked: source === "text" });
   // In another zone, the query builder chooses the type, because a Date may also stand for a day.
   const isInstant = source === "lit" && value instanceof Date && builder.action.settings.timeZone === "UTC";
   return isInstant ? template([parameter], (sql) => `CAST(${sql} AS TIMESTAMPTZ)`) : parameter;

@@ -18,7 +18,7 @@ export interface Names {
 /** Collects the parameters, functions and warnings of a query. `QueryBuilder` describes the methods. */
 export interface Binder {
   readonly action: Action;
-  parameterNode(value: unknown, options?: { readonly isChecked?: boolean }): ParameterNode;
+  readonly parameters: { add(value: unknown, options?: { readonly isChecked?: boolean }): ParameterNode };
   function(definition: RegisteredFunction, label?: string): Promise<UserFunction>;
   warn(code: WarningCode, message: string): void;
 }

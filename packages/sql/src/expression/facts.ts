@@ -4,6 +4,7 @@ import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { isRandom } from "../analysis/varying-expressions.js";
 import { quoteString, ROW_POSITION } from "../base/sql-text.js";
 import type { Trait } from "../base/traits.js";
+import { aggregateNamed } from "../logical/aggregates.js";
 import {
   type ExpressionTree,
   type FunctionCatalog,
@@ -31,10 +32,8 @@ export const NO_FACTS: Facts = { columns: new Set(), parameters: new Set(), stri
 
 const HUGEINT = /\bu?(hugeint|int128)\b/i;
 
-/** DuckDB's aggregate and window functions that have one right result, and those that add up values. */
-const EXACT = /^(count(_star|_if)?|min|max|bool_(and|or)|median|quantile_\w+|(dense_|percent_)?rank|cume_dist)$/;
-const SUMMED = /^(sum|avg|mean|product|corr|(stddev|var|covar)\w*)$/;
-
+/** The window functions that give tied rows the same value. */
+const BY_RANK = /^((dense_|percent_)?rank|cume_dist)$/;
 const BY_POSITION = /^(row_number|ntile|lag|lead)$/;
 
 /** Whether a window tells tied rows apart, by its function or by a frame of rows. `name` is that of the function. */
@@ -148,8 +147,9 @@ export function traitsOfTree(node: ExpressionTree, { aggregates, volatile }: Fun
 }
 
 function traitsOfAggregate(name: string): Trait[] {
-  if (EXACT.test(name)) return ["aggregate"];
-  return ["aggregate", SUMMED.test(name) ? "sum" : "unstable"];
+  const { result } = aggregateNamed(name);
+  if (result === "exact" || BY_RANK.test(name)) return ["aggregate"];
+  return ["aggregate", result === "summed" ? "sum" : "unstable"];
 }
 
 /** Generated ids have a window with this frame and without keys. */

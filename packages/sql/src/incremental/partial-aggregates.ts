@@ -8,6 +8,7 @@ import type { QueryBuilder } from "../execution/query-builder.js";
 import { rowOfNulls } from "../expression/resolve.js";
 import { sameName, scopeOf } from "../frame/columns.js";
 import type { AggregateFrame } from "../frame/node.js";
+import { aggregateNamed, type PartialMerge, type Recipe } from "../logical/aggregates.js";
 import {
   columnReference,
   type ExpressionTree,
@@ -20,71 +21,8 @@ import {
   selectTree,
 } from "../logical/syntax-tree.js";
 import { bindParameters } from "../types/parameters.js";
-import { containsType, type Field, isNumeric, isOneOf, type SqlType } from "../types/sql-type.js";
+import type { Field } from "../types/sql-type.js";
 import { unsupportedAggregate } from "./refusals.js";
-
-/** How two partial results combine. "moments" are a count, a mean and a sum of squared deviations. Null is no result. */
-export type Merge = "add" | "min" | "max" | "moments";
-
-interface Recipe {
-  /** Returns the partial results for an operand. */
-  readonly partials: (x: string) => [sql: string, merge: Merge][];
-  /** Returns the aggregate, from the merged results. */
-  readonly finish: (...partials: string[]) => string;
-  readonly accepts: (type: SqlType) => boolean;
-}
-
-/** The state holds these as text, which has another order. */
-const isUnordered = (type: SqlType) => isOneOf(type, "INTERVAL", "ENUM", "BIT", "BIGNUM", "TIME_TZ", "GEOMETRY");
-const isSummable = (type: SqlType) => isNumeric(type) || isOneOf(type, "BOOLEAN", "SQLNULL");
-
-function single(name: string, merge: Merge, accepts: Recipe["accepts"]): Recipe {
-  return { partials: (x) => [[`${name}(${x})`, merge]], finish: (result) => result, accepts };
-}
-
-/** `lostDegrees` is subtracted from the count. */
-function variance(lostDegrees: number, outer = ""): Recipe {
-  return {
-    partials: (x) => [
-      [`CASE WHEN count(${x}) > 0 THEN [count(${x}), avg(${x}), var_pop(${x}) * count(${x})]::DOUBLE[] END`, "moments"],
-    ],
-    finish: (moments) => `${outer}(${moments}[3] / nullif(${moments}[1] - ${lostDegrees}, 0))`,
-    accepts: isSummable,
-  };
-}
-
-/** By the name of DuckDB's function. */
-const RECIPES: Readonly<Record<string, Recipe>> = {
-  count: single("count", "add", () => true),
-  sum: single("sum", "add", isSummable),
-  min: single("min", "min", (type) => !containsType(type, isUnordered)),
-  max: single("max", "max", (type) => !containsType(type, isUnordered)),
-  avg: {
-    partials: (x) => [
-      [`sum(${x})`, "add"],
-      [`count(${x})`, "add"],
-    ],
-    finish: (sum, count) => `CAST(${sum} AS DOUBLE) / ${count}`,
-    accepts: isSummable,
-  },
-  var_pop: variance(0),
-  var_samp: variance(1),
-  stddev_pop: variance(0, "sqrt"),
-  stddev_samp: variance(1, "sqrt"),
-};
-
-const SYNONYMS: Readonly<Record<string, string>> = {
-  count_star: "count",
-  mean: "avg",
-  variance: "var_samp",
-  stddev: "stddev_samp",
-  // Errors name the functions of Spark's SQL that become these.
-  list: "collect_list, collect_set, listagg, skewness or kurtosis",
-  quantile_cont: "percentile",
-  quantile_disc: "percentile_approx",
-  arg_max_null: "max_by",
-  arg_min_null: "min_by",
-};
 
 /** One aggregate function in a column of the result. */
 interface Call {
@@ -100,7 +38,7 @@ export interface SplitAggregation {
   readonly partialSql: string;
   /** The columns of that query. */
   readonly fields: readonly Field[];
-  readonly merges: readonly Merge[];
+  readonly merges: readonly PartialMerge[];
   /** Returns the query of the result, given one with the keys and the merged results under the names of `fields`. */
   finalSql(merged: string): string;
   /** Describes the meaning of the partial results. */
@@ -135,7 +73,7 @@ export async function splitAggregation(
   );
   const operandsOf = (rows: string) => `SELECT ${selectList([...keyNames, ...operands])} FROM (${rows})`;
   const describe = (write: (rows: string) => string) =>
-    analyzer.describe(write(rowOfNulls(input.fields)), bindParameters(builder.parameters));
+    analyzer.describe(write(rowOfNulls(input.fields)), bindParameters(builder.parameters.all));
   const types = (await describe(operandsOf)).slice(keys.length);
   const signatures = calls.map(({ name, recipe, operand, column }, index) => {
     const { type } = types[index] as Field;
@@ -172,11 +110,10 @@ function valueName(call: number): string {
 }
 
 function callOf(node: ExpressionTree, column: string): Call {
-  const written = node.function_name?.toLowerCase() ?? "";
-  const name = SYNONYMS[written] ?? written;
-  const recipe = RECIPES[name];
+  const { name, sparkNames = [name], stream: recipe } = aggregateNamed(node.function_name?.toLowerCase() ?? "");
   const [first, second] = node.arguments ?? [];
-  if (recipe === undefined || second !== undefined) throw unsupportedAggregate(name);
+  if (recipe === undefined) throw unsupportedAggregate(sparkNames.join(", ").replace(/, (\w+)$/, " or $1"));
+  if (second !== undefined) throw unsupportedAggregate(name);
   if (node.distinct) throw unsupportedAggregate(`${name}(DISTINCT …)`);
   const isOfRows = first === undefined || first.expression.class === "STAR";
   const value = isOfRows ? ONE : first.expression;

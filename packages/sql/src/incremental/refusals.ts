@@ -8,6 +8,7 @@ import type { Trait } from "../base/traits.js";
 import { factsOf, hasTrait } from "../expression/facts.js";
 import { type Bound, childrenOf } from "../expression/node.js";
 import { type Frame, inputsOf, ownFacts } from "../frame/node.js";
+import { STREAM_AGGREGATES } from "../logical/aggregates.js";
 
 const OF_ONE_ROW: readonly Trait[] = [
   "text",
@@ -40,8 +41,10 @@ const NOT_AFTER_AGGREGATION: Partial<Record<Frame["kind"], string>> = {
   watermark: "withWatermark",
 };
 
-/** The entries of the table of functions whose SQL has only aggregates that partial-aggregates.ts can split. */
-const ALLOWED_AGGREGATES = /^(count|count_if|sum|avg|mean|min|max|stddev(_pop|_samp)?|var(iance|_pop|_samp))$/;
+/** The functions of Spark's SQL that a stream can aggregate with. */
+const ALLOWED_AGGREGATES = new Set(
+  STREAM_AGGREGATES.flatMap(({ name, synonyms = [], sparkNames = [] }) => [name, ...synonyms, ...sparkNames]),
+);
 
 const IN_FOREACH_BATCH = "To apply it to each batch, use foreachBatch";
 const AFTER_TO_STREAM = "call toStream(), and then";
@@ -67,7 +70,7 @@ export function unsupportedAggregate(name: string): VolleyError {
     );
   return notOnStreams(
     `the aggregate ${name}`,
-    "It has count, sum, avg, min, max, the variances and the standard deviations. " +
+    `It has ${STREAM_AGGREGATES.map((each) => each.name).join(", ")}. ` +
       `For others, use foreachBatch, or ${AFTER_TO_STREAM} groupByKey and aggregate`,
   );
 }
@@ -118,7 +121,7 @@ function describeTrait(trait: Trait, cause: string = trait): string {
 
 function requireAllowedAggregates(node: Bound): void {
   const isAggregate = node.kind === "call" && hasTrait(factsOf({ ...node, operands: [] }), "aggregate");
-  if (isAggregate && !ALLOWED_AGGREGATES.test(node.name))
+  if (isAggregate && !ALLOWED_AGGREGATES.has(node.name))
     throw unsupportedAggregate(node.name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()));
   childrenOf(node).forEach(requireAllowedAggregates);
 }

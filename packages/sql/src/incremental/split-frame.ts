@@ -20,6 +20,7 @@ import {
   type WatermarkFrame,
 } from "../frame/node.js";
 import { namedScan } from "../frame/print.js";
+import type { PartialMerge } from "../logical/aggregates.js";
 import { piecesSelect } from "../sources/table.js";
 import { INGESTED, type IngestSpec } from "../task/ingest-rows.js";
 import type { Output } from "../task/outputs.js";
@@ -29,7 +30,7 @@ import { encode } from "../types/exchange-encoding.js";
 import { containsType, type Field, isOneOf } from "../types/sql-type.js";
 import { stateType } from "../types/state-values.js";
 import { rolesAfter, type TimeRole, type TimeRoles, withLateWatermark } from "./event-time.js";
-import { type Merge, splitAggregation } from "./partial-aggregates.js";
+import { splitAggregation } from "./partial-aggregates.js";
 import { notOnStreams, pathOfStream } from "./refusals.js";
 import { StaticTable } from "./static-table.js";
 
@@ -51,7 +52,7 @@ export type StepState =
   | {
       readonly kind: "aggregation";
       readonly keyCount: number;
-      readonly merges: readonly Merge[];
+      readonly merges: readonly PartialMerge[];
       /** Whether the watermark closes the groups. */
       readonly hasEventTime: boolean;
       readonly signature: string;
@@ -221,7 +222,7 @@ class Splitter {
       readsClock: hasTrait(facts, "clock"),
       isRandom: hasTrait(facts, "random"),
       timeZone: builder.action.settings.timeZone,
-      parameters: builder.parameters,
+      parameters: builder.parameters.all,
     };
     this.#steps.push({ spec, tables: this.#staticScans.map((scan) => StaticTable.of(builder.tableOf(scan))), state });
     this.#timed = undefined;

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { type Merge, mergePartials } from "./merge-partials.js";
+import { mergePartials, type PartialMerge } from "./merge-partials.js";
 
-const merged = (merge: Merge, a: unknown, b: unknown) => mergePartials([merge], [a], [b])[0];
+const merged = (merge: PartialMerge, a: unknown, b: unknown) => mergePartials([merge], [a], [b])[0];
 
-it.each<[Merge, unknown, unknown, unknown]>([
+it.each<[PartialMerge, unknown, unknown, unknown]>([
   ["add", 1.5, 2, 3.5],
   ["add", 2n ** 60n, 1n, 2n ** 60n + 1n],
   ["add", null, 0, 0],

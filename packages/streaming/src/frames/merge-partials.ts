@@ -1,6 +1,6 @@
 /** Merges the partial results of a DataFrame's aggregates. Their values are those of sql/src/types/state-values.ts. */
 
-export type Merge = keyof typeof MERGES;
+export type PartialMerge = keyof typeof MERGES;
 
 type Moments = [count: number, mean: number, squaredDeviations: number];
 
@@ -13,7 +13,7 @@ const MERGES = {
 };
 
 /** Null is the result of no values. */
-export function mergePartials(merges: readonly Merge[], first: unknown, second: unknown): unknown[] {
+export function mergePartials(merges: readonly PartialMerge[], first: unknown, second: unknown): unknown[] {
   return merges.map((merge, index) => {
     const a = (first as unknown[])[index];
     const b = (second as unknown[])[index];

@@ -17,7 +17,7 @@ import {
 } from "../query/stream-plan.js";
 import type { WatermarkSettings } from "../query/watermark-options.js";
 import { hasPlainFiles } from "../sources/file-source.js";
-import { type Merge, mergePartials } from "./merge-partials.js";
+import { mergePartials, type PartialMerge } from "./merge-partials.js";
 
 type State = NonNullable<IncrementalStep["state"]>;
 type Deduplication = State & { kind: "deduplication" };
@@ -135,7 +135,7 @@ function partialsOf(keyCount: number, row: unknown): unknown[] {
   return (row as unknown[]).slice(keyCount + 1);
 }
 
-function addPartials(keyCount: number, merges: readonly Merge[], total: unknown, row: unknown): unknown[] {
+function addPartials(keyCount: number, merges: readonly PartialMerge[], total: unknown, row: unknown): unknown[] {
   return mergePartials(merges, total, partialsOf(keyCount, row));
 }
 

@@ -1,34 +1,12 @@
 /** Aggregates in place if the groups are not spread over tasks, else in two phases if possible, else after a shuffle. */
 
 import { selectList } from "../../base/sql-text.js";
+import { aggregateNamed } from "../../logical/aggregates.js";
 import { type AggregateCall, type AggregateNode, columnsOf, namesOf } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
 import { gatherForFallback, gatherStage, groupBy, readStage, shuffleToFit } from "../exchanges.js";
 import type { AggregateStates, Relation } from "../physical.js";
 import { aliased, isGroupedBy, isSingle, onlyFragment, wrap } from "../relations.js";
-
-/** The functions that combine their own partial results. DuckDB could not export their states for many types. */
-const SELF_COMBINING = new Set(["min", "max", "bool_and", "bool_or", "bit_and", "bit_or", "bit_xor"]);
-
-/**
- * The functions whose partial results are added up. They have states too, but DuckDB does not optimize a call that
- * exports one: it would not turn the count of a column without nulls into a count of rows, nor drop checks for overflow.
- */
-const ADDITIVE = new Set(["sum", "count", "count_star"]);
-
-/**
- * The functions with a small state that can be combined. This is an allow-list because DuckDB also accepts
- * `EXPORT_STATE` for calls such as `count(DISTINCT x)`, whose states combine to a wrong result. `last` is missing
- * because combining its states keeps the value of the first partition. The state of `median`, `list` or `string_agg`
- * holds all values, so it is no smaller than the rows, and cannot spill.
- */
-const WITH_SMALL_STATE = new Set(
-  `count_if countif avg mean first arbitrary any_value stddev stddev_samp stddev_pop variance
-  var_samp var_pop corr covar_pop covar_samp sem skewness kurtosis kurtosis_pop product favg fsum kahan_sum sumkahan
-  decimal_average sum_no_overflow arg_min arg_max argmin argmax min_by max_by arg_min_null arg_max_null arg_min_nulls_last
-  arg_max_nulls_last approx_count_distinct approx_quantile approx_top_k regr_avgx regr_avgy regr_count regr_intercept
-  regr_r2 regr_slope regr_sxx regr_sxy regr_syy`.split(/\s+/),
-);
 
 /** The assumed ratio of groups to rows. */
 const REDUCTION = 0.25;
@@ -45,17 +23,18 @@ export function planAggregate(node: AggregateNode, context: PlanContext): Relati
 }
 
 function isCombinable(call: AggregateCall): boolean {
+  // DuckDB also exports the state of a call such as `count(DISTINCT x)`, but those states combine to a wrong result.
   if (call.modified) return false;
+  const { tasks } = aggregateNamed(call.function);
   // `min(x, n)` and `max(x, n)` return lists.
-  if (SELF_COMBINING.has(call.function)) return call.arguments.length === 1;
-  return ADDITIVE.has(call.function) || WITH_SMALL_STATE.has(call.function);
+  return tasks === "itself" ? call.arguments.length === 1 : tasks !== undefined;
 }
 
 /** Returns the expression that combines the partial results of a call. */
 function combined({ function: name, name: column }: AggregateCall, hasState: boolean): string {
   const partials = `states.${column}`;
   if (hasState) return `finalize(combine_aggr(${partials}))`;
-  if (name === "sum" || !ADDITIVE.has(name)) return `${name}(${partials})`;
+  if (name === "sum" || aggregateNamed(name).tasks === "itself") return `${name}(${partials})`;
   // A grouping set without keys has a row even if there are no partial counts.
   return `CAST(coalesce(sum(${partials}), 0) AS BIGINT)`;
 }
@@ -68,7 +47,7 @@ function aggregateInTwoPhases(
 ): Relation {
   const { keys, calls } = node;
   const hasState = (call: AggregateCall) =>
-    WITH_SMALL_STATE.has(call.function) || context.wideSums?.has(call.name) === true;
+    aggregateNamed(call.function).tasks === "state" || context.wideSums?.has(call.name) === true;
   const exported = calls.map(
     (call) => `${call.expression.sql}${hasState(call) ? " EXPORT_STATE" : ""} AS ${call.name}`,
   );
