@@ -9,6 +9,7 @@ export { calleeOf } from "@volley/engine/analysis/member-names.js";
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler/operator-facts.js";
+export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
 export { formatRows } from "@volley/engine/lib/text/format-rows.js";

@@ -97,7 +97,7 @@ export class RandomThieves {
     try {
       return await runner.run(task, ioOf(OWNER));
     } finally {
-      const codes = ios.flatMap(({ warnings }) => [...(warnings?.values() ?? [])]);
+      const codes = ios.flatMap(({ state }) => [...state.warnings.values()]);
       this.hasWarnedOfState ||= offers.length > 0 && codes.includes("CAPTURE_MODIFIED");
       this.hasRepeatedRows ||= codes.includes("RETRYING");
     }

@@ -149,7 +149,7 @@ function asWritten(access: PackageAccess, program: ProgramConfiguration): Packag
     isSameStatement(access, { ...other, specifier: access.specifier, file: access.file }) &&
     rootOf(other) === rootOf(access);
   const index = program.accesses.filter((other) => other.source === access.source && isSame(other)).indexOf(access);
-  return packageAccesses(sources.factsOf([file])).filter(isSame)[index] ?? access;
+  return packageAccesses(sources.indexesOf([file])).filter(isSame)[index] ?? access;
 }
 
 /** `reason` says why Volley cannot tell whether executors have the configuration. */

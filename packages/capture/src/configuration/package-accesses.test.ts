@@ -7,7 +7,7 @@ function accessesOf(source: string, others: Record<string, string> = {}): Packag
     path: `/app/${name}`,
     source: text,
   }));
-  return packageAccesses(new SourceSet((specifier) => !specifier.startsWith(".")).factsOf(files));
+  return packageAccesses(new SourceSet((specifier) => !specifier.startsWith(".")).indexesOf(files));
 }
 
 const MARKS = { write: "=", argument: " passed", import: " imported", decorator: " decorates", escape: " escapes" };

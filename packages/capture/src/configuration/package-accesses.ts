@@ -13,9 +13,9 @@ import {
   moduleKey,
   type ResultUse,
   type Site,
-  SourceFacts,
-} from "./source-facts.js";
-import { type Callable, type Cell, type Origin, type Term, termsOf, ValueFlow } from "./value-flow.js";
+  SourceIndex,
+} from "./source-index.js";
+import { type Callable, type Cell, type ModuleExport, type Term, termsOf, ValueFlow } from "./value-flow.js";
 
 /**
  * When a statement runs: while its file loads, at another time on the driver, only in tasks, or in `either` a task or
@@ -23,7 +23,7 @@ import { type Callable, type Cell, type Origin, type Term, termsOf, ValueFlow } 
  */
 export type Runs = "load" | "driver" | "either" | "task";
 
-export interface PackageAccess extends Origin {
+export interface PackageAccess extends ModuleExport {
   /** `path` leads to the called function, to the object that is written, or to the value that is passed to a package. An `escape` hands a whole package to code or to a table in which it cannot be followed. */
   readonly kind: "call" | "write" | "argument" | "import" | "decorator" | "escape";
   /** The name of the called function, or of the assigned member. */
@@ -59,51 +59,55 @@ const WRITERS = new Set(["assign", "defineProperty", "defineProperties", "set", 
 /** The files of one program, or of one package. */
 export class SourceSet {
   readonly #properties = new Map<string, Cell>();
-  readonly #fileToFacts = new Map<SourceFile, SourceFacts | undefined>();
+  readonly #fileToIndex = new Map<SourceFile, SourceIndex | undefined>();
   readonly #isPackage: (specifier: string, from: string) => boolean;
 
   constructor(isPackage: (specifier: string, from: string) => boolean) {
     this.#isPackage = isPackage;
   }
 
-  /** Parses each file once. A file that cannot be parsed has no facts. */
-  factsOf(files: readonly SourceFile[]): SourceFacts[] {
+  /** Parses each file once. A file that cannot be parsed has no index. */
+  indexesOf(files: readonly SourceFile[]): SourceIndex[] {
     for (const file of files) {
-      if (this.#fileToFacts.has(file)) continue;
+      if (this.#fileToIndex.has(file)) continue;
       const { tree } = SourceCode.ofLoadedModule(file.source);
       const isPackage = (specifier: string) => this.#isPackage(specifier, file.path);
-      this.#fileToFacts.set(file, tree && new SourceFacts(file, tree, this.#properties, isPackage));
+      this.#fileToIndex.set(file, tree && new SourceIndex(file, tree, this.#properties, isPackage));
     }
-    return files.flatMap((file) => this.#fileToFacts.get(file) ?? []);
+    return files.flatMap((file) => this.#fileToIndex.get(file) ?? []);
   }
 }
 
-export function packageAccesses(files: readonly SourceFacts[]): PackageAccess[] {
-  const calls = files.flatMap((facts) => facts.calls);
+export function packageAccesses(files: readonly SourceIndex[]): PackageAccess[] {
+  const calls = files.flatMap((indexed) => indexed.calls);
   const flow = new ValueFlow([...calls, ...files.flatMap(({ callbacks }) => callbacks)]);
   const { runsOf, ignored } = callGraph(files, calls, flow);
   const accesses: PackageAccess[] = [];
-  for (const facts of files) {
-    const { file: source, passesPrototype } = facts;
-    const add = ({ text, start, within }: Site, origins: readonly Origin[], own: Partial<PackageAccess>): void => {
+  for (const indexed of files) {
+    const { file: source, passesPrototype } = indexed;
+    const add = (
+      { text, start, within }: Site,
+      origins: readonly ModuleExport[],
+      own: Partial<PackageAccess>,
+    ): void => {
       const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
       for (const origin of origins) {
         if (origin.specifier !== "") accesses.push({ ...shared, ...origin, runs: runsOf(within), ...own });
       }
     };
-    for (const { specifier, isPackage, isForEffects, isUnusedBinding, ...site } of facts.loads) {
-      if (isPackage && isForEffects && !isBoundElsewhere(specifier, facts, files))
+    for (const { specifier, isPackage, isForEffects, isUnusedBinding, ...site } of indexed.loads) {
+      if (isPackage && isForEffects && !isBoundElsewhere(specifier, indexed, files))
         add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import", isUnusedBinding });
     }
     const addEscape = (site: Site, terms: readonly Term[]) => {
       const wholePackages = flow.origins(terms).filter(({ path, isIndirect }) => path.length === 0 && !isIndirect);
       add(site, wholePackages, { kind: "escape" });
     };
-    for (const write of facts.writes) {
+    for (const write of indexed.writes) {
       add(write, flow.origins(write.holder), { kind: "write", name: write.name, constants: write.constants });
       if (write.name === COMPUTED_MEMBER) addEscape(write, write.values);
     }
-    for (const call of facts.calls) {
+    for (const call of indexed.calls) {
       const { name, args, literal, subject, constants } = call;
       const callees = flow.origins(call.callee);
       if (flow.callables(call.callee).length === 0 && callees.length === 0) addEscape(call, keptBy(call, flow, runsOf));
@@ -145,7 +149,7 @@ function keptBy({ name, args }: CallSite, flow: ValueFlow, runsOf: (callable: Ca
 }
 
 /** Finds where each function runs, and the functions whose result is `ignored`. */
-function callGraph(files: readonly SourceFacts[], calls: readonly CallSite[], flow: ValueFlow) {
+function callGraph(files: readonly SourceIndex[], calls: readonly CallSite[], flow: ValueFlow) {
   const callerToCallees = new Map<Callable, Callable[]>();
   const ignored = new Set<Callable>();
   const sent = { task: [] as Callable[], either: [] as Callable[] };
@@ -182,8 +186,8 @@ function append<K, V>(map: Map<K, V[]>, key: K, values: readonly V[]): void {
 }
 
 /** Rollup repeats the imports of a chunk in the chunks that import it, without their names, only so that they load earlier. */
-function isBoundElsewhere(specifier: string, own: SourceFacts, files: readonly SourceFacts[]): boolean {
-  const importsOf = ({ loads, file }: SourceFacts) => {
+function isBoundElsewhere(specifier: string, own: SourceIndex, files: readonly SourceIndex[]): boolean {
+  const importsOf = ({ loads, file }: SourceIndex) => {
     const keys = loads.flatMap((load) =>
       load.isPackage || load.kind !== "import" ? [] : moduleKey(load.specifier, file.path),
     );

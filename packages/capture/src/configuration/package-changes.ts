@@ -26,7 +26,7 @@ import { readMember } from "../modules/module-values.js";
 import { hasAddon, withDependencies } from "../modules/package-dependencies.js";
 import { isScratch } from "../source/scratch-variables.js";
 import type { PackageAccess } from "./package-accesses.js";
-import { isDropped } from "./source-facts.js";
+import { isDropped } from "./source-index.js";
 
 export interface PackageChange {
   /** The packages whose state may have changed. For example, configuring moment-timezone changes moment. */

@@ -13,7 +13,7 @@ import { reachable } from "../source/reachable.js";
 import { SourceCode } from "../source/source-code.js";
 import { type PackageAccess, packageAccesses, SourceSet } from "./package-accesses.js";
 import { changeOf, type PackageChange } from "./package-changes.js";
-import { type LoadSite, moduleKey, type SourceFacts } from "./source-facts.js";
+import { type LoadSite, moduleKey, type SourceIndex } from "./source-index.js";
 
 export interface Configuration extends PackageChange {
   readonly access: PackageAccess;
@@ -33,7 +33,7 @@ const TEST_RUNNER = "vitest";
 
 const isPackage = (specifier: string, from: string): boolean => packageDirectory(specifier, from) !== undefined;
 const userFiles = new SourceSet(isPackage);
-const recorded = new WeakSet<SourceFacts>();
+const recorded = new WeakSet<SourceIndex>();
 const entryToAccesses = new Map<string, readonly PackageAccess[]>();
 let latest: ProgramConfiguration | undefined;
 
@@ -48,8 +48,8 @@ export class ProgramConfiguration {
   readonly sources: readonly SourceFile[];
   /** Whether an `import()` may still load one of the program's modules. Looking for them costs about 20 ms per capture. */
   readonly mayImportMore: boolean;
-  readonly files: readonly SourceFacts[];
-  readonly #keyToFiles = new Map<string, SourceFacts[]>();
+  readonly files: readonly SourceIndex[];
+  readonly #keyToFiles = new Map<string, SourceIndex[]>();
   /** The packages that the user's files import, with the files that those imports resolve to. */
   readonly #rootToEntries = new Map<string, Set<string>>();
   readonly #rootToConfigurations = new Map<string, readonly Configuration[]>();
@@ -58,17 +58,17 @@ export class ProgramConfiguration {
 
   constructor(sources: readonly SourceFile[]) {
     this.sources = sources;
-    this.files = userFiles.factsOf(sources);
-    for (const facts of this.files) {
-      const { path } = facts.file;
+    this.files = userFiles.indexesOf(sources);
+    for (const indexed of this.files) {
+      const { path } = indexed.file;
       const key = moduleKey(path, "");
-      this.#keyToFiles.set(key, [...(this.#keyToFiles.get(key) ?? []), facts]);
-      for (const { specifier } of facts.loads.filter((load) => load.isPackage)) {
+      this.#keyToFiles.set(key, [...(this.#keyToFiles.get(key) ?? []), indexed]);
+      for (const { specifier } of indexed.loads.filter((load) => load.isPackage)) {
         const root = packageDirectory(specifier, path)!;
         if (isVolleyPackage(root)) continue;
         this.#rootToEntries.set(root, (this.#rootToEntries.get(root) ?? new Set()).add(loadedFile(specifier, path)!));
       }
-      if (!recorded.has(facts)) recordEntries(facts);
+      if (!recorded.has(indexed)) recordEntries(indexed);
     }
     const isPending = (load: LoadSite, from: string) =>
       load.kind === "dynamic" && !load.isPackage && (load.specifier === "" || this.#filesOf(load, from).length !== 1);
@@ -177,7 +177,7 @@ export class ProgramConfiguration {
   /** Returns the user's files and the packages that executors load because a function that is sent imports them. */
   loadedBy(isSent: (text: string) => boolean): { files: ReadonlySet<string>; packages: ReadonlySet<string> } {
     const packages = new Set<string>();
-    const follow = (loads: readonly LoadSite[], from: string): SourceFacts[] => {
+    const follow = (loads: readonly LoadSite[], from: string): SourceIndex[] => {
       for (const load of loads) {
         if (load.isPackage) packages.add(packageDirectory(load.specifier, from)!);
       }
@@ -193,7 +193,7 @@ export class ProgramConfiguration {
     return { files: new Set([...files].map(({ file }) => file.path)), packages };
   }
 
-  #filesOf({ specifier, isPackage }: LoadSite, from: string): SourceFacts[] {
+  #filesOf({ specifier, isPackage }: LoadSite, from: string): SourceIndex[] {
     const named = isPackage ? [] : (this.#keyToFiles.get(moduleKey(specifier, from)) ?? []);
     const base = resolve(dirname(from), specifier, "..");
     const near = named.filter(({ file }) => [dirname(file.path), dirname(dirname(file.path))].includes(base));
@@ -212,10 +212,10 @@ export function isMainImport(access: PackageAccess): boolean {
   return kind === "import" && loadedFile(specifier, file) === loadedFile(nameOfPackage(rootOf(access)), file);
 }
 
-function recordEntries(facts: SourceFacts): void {
-  recorded.add(facts);
-  const { path, source } = facts.file;
-  if (source.length > PARSED_MAX || !facts.loads.some((load) => load.isPackage)) return;
+function recordEntries(indexed: SourceIndex): void {
+  recorded.add(indexed);
+  const { path, source } = indexed.file;
+  if (source.length > PARSED_MAX || !indexed.loads.some((load) => load.isPackage)) return;
   for (const load of SourceCode.ofLoadedModule(source).importTable.names.values()) recordEntryFile(load, path);
 }
 
@@ -235,15 +235,15 @@ function accessesWhileLoading(entry: string): readonly PackageAccess[] {
   const known = entryToAccesses.get(entry);
   if (known !== undefined) return known;
   const sources = new SourceSet(isPackage);
-  const files: SourceFacts[] = [];
+  const files: SourceIndex[] = [];
   let chars = 0;
   reachable([entry], (path) => {
     const file = chars < PACKAGE_CHARS_MAX ? readSourceFile(path) : undefined;
     chars += file?.source.length ?? 0;
-    const [facts] = file === undefined || chars > PACKAGE_CHARS_MAX ? [] : sources.factsOf([file]);
-    if (facts === undefined) return [];
-    files.push(facts);
-    const own = facts.loads.filter(({ specifier, within }) => specifier.startsWith(".") && within === facts.top);
+    const [indexed] = file === undefined || chars > PACKAGE_CHARS_MAX ? [] : sources.indexesOf([file]);
+    if (indexed === undefined) return [];
+    files.push(indexed);
+    const own = indexed.loads.filter(({ specifier, within }) => specifier.startsWith(".") && within === indexed.top);
     return own.flatMap(({ specifier }) => resolveFile(specifier, path));
   });
   const accesses = packageAccesses(files).filter(({ runs }) => runs === "load");

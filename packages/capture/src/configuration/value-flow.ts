@@ -5,7 +5,7 @@
  */
 
 /** A module's export, or one of its members. */
-export interface Origin {
+export interface ModuleExport {
   /** Empty for the global objects `Object` and `Reflect`. */
   readonly specifier: string;
   /** The file that imports the module. */
@@ -28,7 +28,7 @@ export class Callable {
   readonly inner: Callable[] = [];
 }
 
-export type Value = Origin | Callable;
+export type Value = ModuleExport | Callable;
 
 /** A variable, a property name, or an intermediate result. */
 export class Cell {
@@ -95,12 +95,12 @@ export class ValueFlow {
     }
   }
 
-  origins(terms: readonly Term[]): Origin[] {
-    return this.#valuesOf(terms, 0).filter((value): value is Origin => !(value instanceof Callable));
+  origins(terms: readonly Term[]): ModuleExport[] {
+    return this.#valuesOf(terms, 0).filter((value): value is ModuleExport => !(value instanceof Callable));
   }
 
   /** Returns the functions of packages that may have returned a value, such as `axios.create`. */
-  makers(terms: readonly Term[]): Origin[] {
+  makers(terms: readonly Term[]): ModuleExport[] {
     const cellsOf = (all: readonly Term[]) => all.flatMap(({ cell, path }) => (path.length === 0 ? [cell] : []));
     const cells = new Set(cellsOf(terms));
     for (const { sources } of cells) {
@@ -125,7 +125,7 @@ export class ValueFlow {
 
   #valuesOf(terms: readonly Term[], depth: number): Value[] {
     const callables = new Set<Callable>();
-    const origins = new Map<string, Origin>();
+    const origins = new Map<string, ModuleExport>();
     for (const { cell, path, isIndirect = false, isByName = false } of terms) {
       for (const value of this.#valuesIn(cell, depth)) {
         if (value instanceof Callable) {

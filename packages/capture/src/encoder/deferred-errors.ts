@@ -8,7 +8,7 @@ import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CaptureRun } from "../graph/capture-run.js";
-import type { GraphNode, Step } from "../graph/graph.js";
+import type { GraphNode, Link } from "../graph/graph.js";
 
 /**
  * Replaces an unserializable node with a placeholder. Returns false if a function may use the value, in which case the
@@ -25,7 +25,7 @@ export function deferCaptureError(run: CaptureRun, node: GraphNode, error: Volle
   return true;
 }
 
-function mayBeUnused(run: CaptureRun, from: GraphNode | undefined, last: Step): boolean {
+function mayBeUnused(run: CaptureRun, from: GraphNode | undefined, last: Link): boolean {
   let step = last;
   for (let at = from; at !== undefined; at = at.from) {
     if (isReachedThroughClass(run, at, step) || isUntouched(run, at, step)) return true;
@@ -38,7 +38,7 @@ function mayBeUnused(run: CaptureRun, from: GraphNode | undefined, last: Step): 
  * Whether the value was reached through a user class, which may have driver-only methods. When compiling for older
  * targets, classes become functions with their methods as properties.
  */
-function isReachedThroughClass({ graph }: CaptureRun, { fn, value }: GraphNode, { kind }: Step): boolean {
+function isReachedThroughClass({ graph }: CaptureRun, { fn, value }: GraphNode, { kind }: Link): boolean {
   if (fn !== undefined) return (fn.isClass || kind === "property") && !isPackageFile(fn.definedAt.file);
   if (kind !== "property" || typeof value !== "object") return false;
   const constructor: unknown = Object.getOwnPropertyDescriptor(value, "constructor")?.value;
@@ -51,7 +51,7 @@ function isReachedThroughClass({ graph }: CaptureRun, { fn, value }: GraphNode, 
 }
 
 /** Whether the step is a property that no function accesses, on an object whose accessed members are all known. */
-function isUntouched(run: CaptureRun, { value }: GraphNode, step: Step): boolean {
+function isUntouched(run: CaptureRun, { value }: GraphNode, step: Link): boolean {
   const touched = run.accessedMembers.get(value);
   return step.kind === "property" && touched !== undefined && !touched.has(String(step.key));
 }

@@ -12,7 +12,7 @@ import type { ClassOutline } from "../factories/class-source.js";
 import { classOutline } from "../factories/class-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import { type FunctionCapture, hasOwnName } from "../graph/function-capture.js";
-import type { GraphNode, Step } from "../graph/graph.js";
+import type { GraphNode, Link } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { boundParts } from "../inspector/bound-functions.js";
 import { cachedUrl, urlOf } from "../inspector/function-urls.js";
@@ -98,7 +98,7 @@ export class FunctionCapturer {
     }
     const slots = [target, self, ...Array.from(args as ArrayLike<unknown>)];
     for (const slot of slots) this.#run.graph.reach(slot, node, { kind: "silent" });
-    const reach = (value: unknown, step: Step): void => this.#run.graph.reach(value, node, step);
+    const reach = (value: unknown, step: Link): void => this.#run.graph.reach(value, node, step);
     const properties = ownProperties(fn, reach, (key) => key === "name" || key === "length");
     node.description = { kind: NODE.bound, slots, ...properties };
     node.hard = slots.filter(isReferent);
@@ -165,7 +165,7 @@ export class FunctionCapturer {
   #expandParts(node: GraphNode, capture: FunctionCapture): void {
     const { fn, analysis, text } = capture;
     const { graph } = this.#run;
-    const reach = (value: unknown, step: Step): void => graph.reach(value, node, step);
+    const reach = (value: unknown, step: Link): void => graph.reach(value, node, step);
     let details: ClassDetails | undefined;
     if (capture.isClass) details = this.#expandClass(node, capture, classOutline(analysis, text));
     const members = details?.members ?? [];
@@ -258,7 +258,7 @@ export class FunctionCapturer {
       analysis.info.kind === "class"
         ? sourceMembers(constructor, classOutline(analysis, functionToString.call(constructor)))
         : [];
-    const reach = (value: unknown, step: Step): void => graph.reach(value, node, step);
+    const reach = (value: unknown, step: Link): void => graph.reach(value, node, step);
     const properties = ownProperties(
       prototype,
       reach,

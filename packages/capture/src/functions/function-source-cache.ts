@@ -3,6 +3,7 @@
  * calls. Only used for functions that capture nothing, which can differ only in location.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import type { Script, SourceLocation } from "../inspector/scripts.js";
 
 export interface CachedSource {
@@ -20,7 +21,7 @@ export interface CachedSource {
 const OCCURRENCES_THRESHOLD = 32;
 const SOURCES_MAX = 20_000;
 
-const sources = new Map<string, CachedSource>();
+const sources = new BoundedMap<string, CachedSource>(SOURCES_MAX);
 
 export function trustedSource(text: string): CachedSource | undefined {
   const known = sources.get(text);
@@ -39,6 +40,5 @@ export function recordSource(text: string, seen: Pick<CachedSource, "definedAt" 
     known.occurrences++;
     return;
   }
-  if (sources.size >= SOURCES_MAX) sources.delete(sources.keys().next().value as string);
   sources.set(text, { ...seen, occurrences: 1 });
 }

@@ -14,7 +14,7 @@ import { directoryOf } from "../modules/module-refs.js";
 import type { CaptureProblem } from "./capture-error.js";
 import { captureError } from "./capture-error.js";
 import type { CopiedPackages } from "./copied-packages.js";
-import type { GraphNode, Referent, Step } from "./graph.js";
+import type { GraphNode, Link, Referent } from "./graph.js";
 import { CaptureGraph, isReferent } from "./graph.js";
 
 /** Exports of Node modules that hold the startup state of the driver's process or thread, and are captured by value. */
@@ -90,7 +90,7 @@ export class CaptureRun {
    * Serializes `value` as a reference to a module export. Returns the value to bind, which is a placeholder for
    * primitives.
    */
-  addModuleReference(value: unknown, ref: ModuleRef, from: GraphNode, step: Step): unknown {
+  addModuleReference(value: unknown, ref: ModuleRef, from: GraphNode, step: Link): unknown {
     const { specifier, file, path } = ref;
     const strings = [specifier, file, ...path];
     if (STARTUP_STATE_EXPORTS.has(`${specifier} ${path.join(".")}`)) {

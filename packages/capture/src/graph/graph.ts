@@ -10,7 +10,7 @@ import type { FunctionCapture } from "./function-capture.js";
 export type Referent = object | symbol;
 
 /** How a value was reached from its parent. */
-export type Step =
+export type Link =
   | { readonly kind: "root"; readonly index: number }
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "property"; readonly key: PropertyKey }
@@ -22,7 +22,7 @@ export type Step =
 export interface GraphNode {
   readonly value: Referent;
   readonly from: GraphNode | undefined;
-  readonly step: Step;
+  readonly step: Link;
   /** The description to write, or a function that computes it once the graph is complete. */
   description: NodeDescription | (() => NodeDescription) | undefined;
   /** Dependencies that must exist before this node is created. */
@@ -31,7 +31,7 @@ export interface GraphNode {
   soft: readonly Referent[];
   fn: FunctionCapture | undefined;
   /** Called when the value is reached again, because a partially captured module may now be needed in full. */
-  onReached: ((from: GraphNode | undefined, step: Step) => void) | undefined;
+  onReached: ((from: GraphNode | undefined, step: Link) => void) | undefined;
   /** The node's position in creation order. */
   number: number;
   state: "new" | "open" | "numbered";
@@ -56,14 +56,14 @@ export class CaptureGraph {
   #nextPending = 0;
 
   /** Records that `value` is reachable. Primitives are ignored. */
-  reach(value: unknown, from: GraphNode | undefined, step: Step): void {
+  reach(value: unknown, from: GraphNode | undefined, step: Link): void {
     if (!isReferent(value)) return;
     const known = this.#nodes.get(value);
     if (known === undefined) this.add(value, from, step);
     else known.onReached?.(from, step);
   }
 
-  add(value: Referent, from: GraphNode | undefined, step: Step): GraphNode {
+  add(value: Referent, from: GraphNode | undefined, step: Link): GraphNode {
     const node: GraphNode = {
       value,
       from,
@@ -89,7 +89,7 @@ export class CaptureGraph {
   /**
    * Adds a placeholder for something that has no value of its own on the driver, such as a cell or a file's `require`.
    */
-  addSynthetic(description: NodeDescription, from: GraphNode | undefined, step: Step): object {
+  addSynthetic(description: NodeDescription, from: GraphNode | undefined, step: Link): object {
     const placeholder = Object.freeze({ madeBy: "capture" });
     placeholders.add(placeholder);
     this.add(placeholder, from, step).description = description;

@@ -21,7 +21,7 @@ interface Properties {
 }
 
 /** Passes values to and from the inspector. */
-interface Slot {
+interface Handover {
   subject: unknown;
   result: unknown;
 }
@@ -35,7 +35,7 @@ export const GROUP = "volley-capture";
 export type Post = <T>(method: string, params?: object) => T;
 
 export class RemoteObjects {
-  readonly slot: Slot = { subject: undefined, result: undefined };
+  readonly slot: Handover = { subject: undefined, result: undefined };
   readonly #post: Post;
   #slotId: string | undefined;
   /**

@@ -2,7 +2,7 @@
 
 import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
-import { EnvelopeReader, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
+import { EnvelopeReader, NodeRef, type NodeValue } from "@volley/engine/closure/envelope-reader.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
 import { scriptPath } from "../inspector/scripts.js";
@@ -32,7 +32,7 @@ export interface EnvelopeReferences {
 interface Factory {
   readonly code: SourceCode;
   readonly isOfPackage: boolean;
-  readonly bindings: [name: string, value: Slot][];
+  readonly bindings: [name: string, value: NodeValue][];
 }
 
 /** A path, or a package name followed by a path that leaves the package. */
@@ -84,7 +84,7 @@ function modulesOf(reader: EnvelopeReader, factories: readonly Factory[]): Answe
 
 /** Unlike in a module, the captured values tell which names are loaders. */
 function specifiersIn({ code, bindings }: Factory, reader: EnvelopeReader): Answer<string> {
-  const isLoader = (slot: Slot) => slot instanceof NodeRef && LOADER_KINDS.has(reader.record(slot.id).kind);
+  const isLoader = (slot: NodeValue) => slot instanceof NodeRef && LOADER_KINDS.has(reader.record(slot.id).kind);
   const loaders = ["require", PLACEHOLDER.import, ...bindings.flatMap(([name, slot]) => (isLoader(slot) ? name : []))];
   let unknown: string | undefined;
   const found = code.collect((node, tree) => {
@@ -102,7 +102,7 @@ function specifiersIn({ code, bindings }: Factory, reader: EnvelopeReader): Answ
 }
 
 function variablesOf(reader: EnvelopeReader, factories: readonly Factory[]): Answer<string> {
-  const named = (pairs: readonly (readonly [string, Slot])[]) =>
+  const named = (pairs: readonly (readonly [string, NodeValue])[]) =>
     pairs.flatMap(([name, slot]) => valuesOf(reader, slot).map((value) => [name, value] as const));
   const properties: (readonly [string, EnvironmentValue])[] = [];
   let isInCollection = false;
@@ -125,7 +125,7 @@ function variablesOf(reader: EnvelopeReader, factories: readonly Factory[]): Ans
   return answerOf(evenIfIncomplete(all), "all" in own ? undefined : own.unknown);
 }
 
-function valuesOf(reader: EnvelopeReader, slot: Slot): readonly EnvironmentValue[] {
+function valuesOf(reader: EnvelopeReader, slot: NodeValue): readonly EnvironmentValue[] {
   if (!(slot instanceof NodeRef)) return [];
   const { kind, strings } = reader.record(slot.id);
   const follow = (start: EnvironmentValue, path: readonly string[]) =>

@@ -7,11 +7,11 @@ import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
 import { DURATION_UNITS } from "@volley/engine/lib/values/temporal.js";
-import type { Step } from "../graph/graph.js";
+import type { Link } from "../graph/graph.js";
 import { foreignPath } from "../modules/globals.js";
 
 /** Called for every child of the value being described. */
-export type Reach = (value: unknown, step: Step) => void;
+export type Reach = (value: unknown, step: Link) => void;
 
 /** The type-specific part of a node description, the type's default prototype, and the keys that it already covers. */
 export interface Kind {

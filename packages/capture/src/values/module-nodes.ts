@@ -5,7 +5,7 @@ import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { errorCode } from "@volley/storage/local/file-store.js";
 import type { CaptureRun } from "../graph/capture-run.js";
-import type { GraphNode, Step } from "../graph/graph.js";
+import type { GraphNode, Link } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { exportUsedBySetup } from "../modules/exported-objects.js";
@@ -31,7 +31,7 @@ export function captureModule(
   value: object,
   uses: readonly NameUse[],
   imported: ModuleRef | undefined,
-  step: Step = { kind: "variable", name },
+  step: Link = { kind: "variable", name },
 ): object {
   const ref = imported ?? exportUsedBySetup(value, run.options);
   const members = usedMembers(uses, value);
@@ -80,7 +80,7 @@ function moduleNode(
   run: CaptureRun,
   value: object,
   from: GraphNode,
-  step: Step,
+  step: Link,
   ref: ModuleRef | undefined,
 ): GraphNode {
   const node = run.graph.add(value, from, step);

@@ -15,7 +15,7 @@ import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { classOutline } from "../factories/class-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
-import type { GraphNode, Step } from "../graph/graph.js";
+import type { GraphNode, Link } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { descriptorOf, isNative } from "../inspector/reflection.js";
@@ -29,7 +29,7 @@ const nodeToMembers = new WeakMap<GraphNode, Map<string, unknown>>();
 export function capturePartially(
   run: CaptureRun,
   from: GraphNode,
-  step: Step,
+  step: Link,
   value: unknown,
   names: readonly (string | undefined)[] | undefined,
 ): boolean {
@@ -90,7 +90,7 @@ function isNamespace(fn: Function, names: readonly (string | undefined)[]): bool
   );
 }
 
-function addPartialNode(run: CaptureRun, from: GraphNode, step: Step, value: object): GraphNode {
+function addPartialNode(run: CaptureRun, from: GraphNode, step: Link, value: object): GraphNode {
   const node = run.graph.add(value, from, step);
   const members = new Map<string, unknown>();
   nodeToMembers.set(node, members);

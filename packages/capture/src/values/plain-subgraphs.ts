@@ -21,7 +21,7 @@ const WASTED_MAX = 4_000_000;
 const ABANDONED_MAX = 16;
 
 /** An object whose children are being scanned. */
-interface Frame {
+interface OpenObject {
   readonly value: object;
   readonly parts: readonly object[];
   at: number;
@@ -158,7 +158,7 @@ export class PlainSubgraphs {
       this.#excluded.add(root);
       return undefined;
     }
-    const stack: Frame[] = [first];
+    const stack: OpenObject[] = [first];
     for (let frame = stack.at(-1); frame !== undefined; frame = stack.at(-1)) {
       const part = frame.parts[frame.at++];
       if (part === undefined) {
@@ -205,7 +205,7 @@ export class PlainSubgraphs {
     );
   }
 
-  #frame(value: object, counter: { values: number }): Frame | undefined {
+  #frame(value: object, counter: { values: number }): OpenObject | undefined {
     const parts: object[] = [];
     const size = scanPlain(value, parts, this.#named);
     if (size === undefined) return undefined;

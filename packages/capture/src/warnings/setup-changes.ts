@@ -9,7 +9,7 @@ import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 import { programConfiguration } from "../configuration/package-configuration.js";
-import type { CallSite, WriteSite } from "../configuration/source-facts.js";
+import type { CallSite, WriteSite } from "../configuration/source-index.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { type Inspector, withInspector } from "../inspector/inspector.js";
 import { isNative, readVariable } from "../inspector/reflection.js";

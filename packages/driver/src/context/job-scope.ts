@@ -8,20 +8,20 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobLabels } from "../job/action-call.js";
 
-interface Scope {
+interface JobSettings {
   readonly group: string | undefined;
   readonly tags: readonly string[];
   readonly properties: Readonly<Record<string, string>>;
 }
 
-const EMPTY: Scope = Object.freeze({ group: undefined, tags: [], properties: {} });
+const EMPTY: JobSettings = Object.freeze({ group: undefined, tags: [], properties: {} });
 /** Spark's names of the properties that the scheduler reads. */
 const POOL_PROPERTY = "spark.scheduler.pool";
 const DESCRIPTION_PROPERTY = "spark.job.description";
 const DEFAULT_POOL = "default";
 
 export class JobScope {
-  readonly #storage = new AsyncLocalStorage<Scope>();
+  readonly #storage = new AsyncLocalStorage<JobSettings>();
   readonly #library: Pick<JobLabels, "computationId" | "isInStream">;
 
   /**
@@ -33,11 +33,11 @@ export class JobScope {
     this.#storage.run(EMPTY, () => {});
   }
 
-  #get(): Scope {
+  #get(): JobSettings {
     return this.#storage.getStore() ?? EMPTY;
   }
 
-  #set(change: Partial<Scope>): void {
+  #set(change: Partial<JobSettings>): void {
     this.#storage.enterWith(Object.freeze({ ...this.#get(), ...change }));
   }
 

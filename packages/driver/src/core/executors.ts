@@ -6,6 +6,7 @@
  */
 
 import { assert } from "@volley/engine/lib/assert.js";
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import type { Attempt } from "./attempt.js";
 import { FENCED_MAX } from "./limits.js";
 import { Queue } from "./queue.js";
@@ -50,7 +51,7 @@ export class Executors {
   /** Used to iterate over all executors. In registration order, except where removals have reordered it. */
   readonly #all: Executor[] = [];
   readonly #positionOf = new Map<number, number>();
-  readonly #fenced = new Set<string>();
+  readonly #fenced = new BoundedMap<string, true>(FENCED_MAX);
   readonly #hosts = new Map<string, number>();
   #nextIndex = 0;
   /** The number of excluded executors. */
@@ -140,8 +141,7 @@ export class Executors {
     const left = (this.#hosts.get(executor.host) as number) - 1;
     if (left === 0) this.#hosts.delete(executor.host);
     else this.#hosts.set(executor.host, left);
-    this.#fenced.add(fenceKey(executor.executorId, executor.incarnation));
-    if (this.#fenced.size > FENCED_MAX) this.#fenced.delete(this.#fenced.values().next().value as string);
+    this.#fenced.set(fenceKey(executor.executorId, executor.incarnation), true);
   }
 
   /** Assigns an attempt to a free slot, or to the executor's queue if there is none. */

@@ -20,7 +20,7 @@ const FULL_SHARE = 0.5;
 /** A slot reports ten times a second. One that has been silent for this long is stuck in a single function call. */
 const STUCK_MS = 500;
 
-type Slot = CrashReport["slots"][number];
+type ReportedSample = CrashReport["slots"][number];
 
 /**
  * Returns the started attempts that may have exhausted memory: one if the crash report identifies it, otherwise all of
@@ -28,7 +28,7 @@ type Slot = CrashReport["slots"][number];
  */
 export function suspects(started: readonly Attempt[], report: CrashReport | undefined): readonly Attempt[] {
   if (report === undefined || started.length < 2) return started;
-  const sizeOf = ({ heapUsedBytes, externalBytes }: Slot) => heapUsedBytes + externalBytes;
+  const sizeOf = ({ heapUsedBytes, externalBytes }: ReportedSample) => heapUsedBytes + externalBytes;
   const full = report.slots.filter((slot) => sizeOf(slot) >= FULL_SHARE * report.heapLimitBytes);
   // Heap size is better evidence than silence, because a slot that is waiting for others is also silent.
   const named = full.length > 0 ? full : report.slots.filter(({ ageMs }) => ageMs >= STUCK_MS);

@@ -7,7 +7,12 @@ import { createHash, type Hash } from "node:crypto";
 import { basename, isAbsolute } from "node:path";
 import { NAME_HELPER, syntaxOf } from "@volley/capture/source/function-syntax.js";
 import { NODE, type Template } from "@volley/engine/closure/envelope-format.js";
-import { type EnvelopeReader, type NodeRecord, NodeRef, type Slot } from "@volley/engine/closure/envelope-reader.js";
+import {
+  type EnvelopeReader,
+  type NodeRecord,
+  NodeRef,
+  type NodeValue,
+} from "@volley/engine/closure/envelope-reader.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 
 /** These fields of listed files and directories are valid for one application, or differ in a restored directory. */
@@ -52,7 +57,7 @@ class RootHash {
     this.#context = context;
   }
 
-  digest(root: Slot, ignoredFields: readonly string[]): string {
+  digest(root: NodeValue, ignoredFields: readonly string[]): string {
     this.#add([root]);
     // The iteration also visits the nodes that it adds.
     for (const [id, ordinal] of this.#idToOrdinal) {
@@ -68,7 +73,7 @@ class RootHash {
   }
 
   /** `NodeDescription` lists the strings, numbers and slots of each kind. */
-  #contentsOf({ kind, strings, numbers, slots }: NodeRecord): readonly Slot[] {
+  #contentsOf({ kind, strings, numbers, slots }: NodeRecord): readonly NodeValue[] {
     switch (kind) {
       case NODE.function:
       case NODE.class: {
@@ -93,13 +98,13 @@ class RootHash {
     }
   }
 
-  #contentsOfHandle([type, ...keys]: readonly string[], slots: readonly Slot[]): readonly Slot[] {
+  #contentsOfHandle([type, ...keys]: readonly string[], slots: readonly NodeValue[]): readonly NodeValue[] {
     if (type === "broadcast") return [type, this.#context.broadcast(Number(slots[keys.indexOf("id")]))];
     return [type, ...slots.filter((_, index) => keys[index] !== "id")];
   }
 
   #addProperties({ kind, keys, values, special, privates }: NodeRecord, ignoredFields: readonly string[]): void {
-    const ignored: Slot[] = [...ignoredFields];
+    const ignored: NodeValue[] = [...ignoredFields];
     if (keys.includes("path")) ignored.push(...VOLATILE_FIELDS);
     if (kind === NODE.error) ignored.push("stack");
     this.#add(keys.flatMap((key, index) => (ignored.includes(key) ? [] : [key, values[index]])));
@@ -112,7 +117,7 @@ class RootHash {
   }
 
   /** The option may be an accumulator, or an object whose method adds to some. */
-  #findAccumulators(option: Slot): void {
+  #findAccumulators(option: NodeValue): void {
     if (!(option instanceof NodeRef)) return;
     const ids = new Set([option.id]);
     for (const id of ids) {
@@ -123,12 +128,12 @@ class RootHash {
     }
   }
 
-  #add(slots: readonly Slot[]): void {
+  #add(slots: readonly NodeValue[]): void {
     this.#hash.update(`${slots.length}[`);
     for (const slot of slots) this.#hash.update(`${this.#textOf(slot)},`);
   }
 
-  #textOf(slot: Slot): string {
+  #textOf(slot: NodeValue): string {
     if (typeof slot === "string") return JSON.stringify(this.#context.portable(slot));
     if (!(slot instanceof NodeRef)) return Object.is(slot, -0) ? "-0" : `${typeof slot} ${String(slot)}`;
     if (!this.#idToOrdinal.has(slot.id)) this.#idToOrdinal.set(slot.id, this.#idToOrdinal.size);

@@ -19,7 +19,7 @@ interface Compared {
   rootOf(node: RddNode, index: number): Root | undefined;
 }
 
-type Step = readonly [node: RddNode, earlier: CaptureScope<Compared>, now: CaptureScope<Compared>];
+type NodeInBoth = readonly [node: RddNode, earlier: CaptureScope<Compared>, now: CaptureScope<Compared>];
 
 /** Whether `last` has the same rows in both captures, apart from random numbers. If so, its stored result can be reused. */
 export function givesSameRows(earlier: Compared, now: Compared, last: RddNode): boolean {
@@ -94,15 +94,15 @@ function opened({ envelope, index }: Root): CapturedRoot {
 }
 
 /** Yields each step once, including those that are added meanwhile. A node can be reached in several scopes. */
-class StepQueue implements Iterable<Step> {
-  readonly #steps: Step[] = [];
-  readonly #nodeToSteps = new Map<RddNode, Step[]>();
+class StepQueue implements Iterable<NodeInBoth> {
+  readonly #steps: NodeInBoth[] = [];
+  readonly #nodeToSteps = new Map<RddNode, NodeInBoth[]>();
 
-  constructor(first: Step) {
+  constructor(first: NodeInBoth) {
     this.add(first);
   }
 
-  add(step: Step): void {
+  add(step: NodeInBoth): void {
     const [node, earlier, now] = step;
     const known = this.#nodeToSteps.get(node) ?? [];
     if (known.some(([, before, after]) => before === earlier && after === now)) return;
@@ -110,7 +110,7 @@ class StepQueue implements Iterable<Step> {
     this.#steps.push(step);
   }
 
-  [Symbol.iterator](): Iterator<Step> {
+  [Symbol.iterator](): Iterator<NodeInBoth> {
     return this.#steps.values();
   }
 }

@@ -7,7 +7,7 @@ import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 const SECRET_BYTES = 32;
 
 /** `executor` may run code and send reports, `submit` may start work, and `view` is read-only. */
-export type Scope = "executor" | "submit" | "view";
+export type Permission = "executor" | "submit" | "view";
 
 export interface ApplicationSecrets {
   readonly executor: string;
@@ -26,22 +26,25 @@ export function createSecrets(executor?: string): ApplicationSecrets {
 export const digest = (text: string): Uint8Array => createHash("sha256").update(text, "utf8").digest();
 
 export class SecretCheck {
-  readonly #digests: readonly (readonly [Scope, Uint8Array])[];
+  readonly #digests: readonly (readonly [Permission, Uint8Array])[];
   /**
    * The last valid header. Callers reuse one header, and comparing it (also in constant time) is cheaper than hashing.
    */
   #lastHeader: Buffer | undefined;
-  #lastScope: Scope | undefined;
+  #lastScope: Permission | undefined;
 
   constructor(secrets: ApplicationSecrets) {
-    this.#digests = (Object.entries(secrets) as [Scope, string][]).map(([scope, secret]) => [scope, digest(secret)]);
+    this.#digests = (Object.entries(secrets) as [Permission, string][]).map(([scope, secret]) => [
+      scope,
+      digest(secret),
+    ]);
   }
 
   /**
    * Returns the scope of the secret in an Authorization header, or undefined if none matches. The comparison does not
    * stop at the first match.
    */
-  scopeOf(authorization: string | undefined): Scope | undefined {
+  scopeOf(authorization: string | undefined): Permission | undefined {
     if (authorization === undefined) return undefined;
     const header = Buffer.from(authorization, "utf8");
     if (
@@ -52,7 +55,7 @@ export class SecretCheck {
       return this.#lastScope;
     if (!authorization.startsWith("Bearer ")) return undefined;
     const given = digest(authorization.slice("Bearer ".length));
-    let found: Scope | undefined;
+    let found: Permission | undefined;
     for (const [scope, expected] of this.#digests) {
       if (timingSafeEqual(given, expected)) found = scope;
     }

@@ -49,7 +49,7 @@ import type { ClusterServices } from "./cluster-services.js";
 import { HttpError } from "./http-error.js";
 import { createHttpServer, hasDuplicateHeader, listen, ownHosts } from "./http-server.js";
 import { parseMessage } from "./parse-message.js";
-import { type ApplicationSecrets, type Scope, SecretCheck } from "./secrets.js";
+import { type ApplicationSecrets, type Permission, SecretCheck } from "./secrets.js";
 
 /** The handlers behind the routes. Each returns immediately or throws HttpError. */
 export interface DriverServices {
@@ -104,7 +104,7 @@ export interface DriverServer {
 }
 
 interface RouteConfig {
-  readonly scope: Scope;
+  readonly scope: Permission;
   readonly contentType?: string;
   /**
    * By default, only a registered executor may call a route. A `starting` one knows its application, and a `host` may

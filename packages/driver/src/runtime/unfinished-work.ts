@@ -5,6 +5,7 @@
 
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { ROW_GRACE_MS } from "@volley/engine/runtime/task/task-spec.js";
@@ -40,7 +41,7 @@ interface Dependencies {
 export class UnfinishedWork {
   readonly #dependencies: Dependencies;
   /** For each job that has failed, whether its rows may end. */
-  readonly #failedJobIdToIsGraceful = new Map<number, boolean>();
+  readonly #failedJobIdToIsGraceful = new BoundedMap<number, boolean>(FAILED_JOBS_MAX);
   readonly #dropping = new AbortController();
   #lateError: VolleyError | undefined;
 
@@ -50,9 +51,7 @@ export class UnfinishedWork {
 
   /** Call it before the kills of the job's tasks are sent. */
   onJobFailed(jobId: number, { code }: VolleyError): void {
-    const failed = this.#failedJobIdToIsGraceful;
-    if (failed.size >= FAILED_JOBS_MAX) failed.delete(failed.keys().next().value as number);
-    failed.set(jobId, code !== "CANCELLED" && code !== "TASK_TIMEOUT");
+    this.#failedJobIdToIsGraceful.set(jobId, code !== "CANCELLED" && code !== "TASK_TIMEOUT");
   }
 
   letsRowsEnd(jobId: number): boolean {

@@ -5,7 +5,7 @@
 
 import type { FastifyRequest } from "fastify";
 import { hasDuplicateHeader } from "../net/http-server.js";
-import { type ApplicationSecrets, digest, randomSecret, type Scope, SecretCheck } from "../net/secrets.js";
+import { type ApplicationSecrets, digest, type Permission, randomSecret, SecretCheck } from "../net/secrets.js";
 
 /** Maximum number of unused links, and of browser sessions. The oldest are evicted. */
 const TOKENS_MAX = 100;
@@ -67,7 +67,7 @@ export class UiAccess {
    * Returns the request's scope, or undefined if it has no valid credentials. Sessions opened with a link may also
    * cancel jobs, because the application printed the link for its owner.
    */
-  scopeOf(request: FastifyRequest): Scope | undefined {
+  scopeOf(request: FastifyRequest): Permission | undefined {
     const { authorization, cookie } = request.headers;
     if (authorization !== undefined)
       return hasDuplicateHeader(request, "authorization") ? undefined : this.#secrets.scopeOf(authorization);

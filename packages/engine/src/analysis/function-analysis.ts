@@ -4,6 +4,7 @@
  */
 
 import type { AnyNode } from "acorn";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { findFreeVariables } from "./free-variables.js";
 import { keyOf } from "./member-names.js";
 import type { FreeVariables, NameUse } from "./name-use.js";
@@ -45,7 +46,7 @@ export interface FunctionAnalysis {
 
 /** Limits the cache, because a program that generates functions can have any number of sources. */
 const ANALYSES_MAX = 20_000;
-const analyses = new Map<string, FunctionAnalysis>();
+const analyses = new BoundedMap<string, FunctionAnalysis>(ANALYSES_MAX);
 
 export const MUTATORS = new Set([
   "push",
@@ -90,7 +91,6 @@ export function inSloppyCode(text: string, analysis: FunctionAnalysis): Function
 }
 
 function cacheAnalysis(key: string, analysis: FunctionAnalysis): FunctionAnalysis {
-  if (analyses.size >= ANALYSES_MAX) analyses.delete(analyses.keys().next().value as string);
   analyses.set(key, analysis);
   return analysis;
 }

@@ -6,6 +6,7 @@
  */
 
 import type { AnyNode } from "acorn";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { FunctionTree, staticKeyOf } from "./function-tree.js";
 
 /** What is known about a captured variable, or about an argument of an operator, for as long as a task runs. */
@@ -22,7 +23,7 @@ export const UNKNOWN: ValueInfo = { kind: "unknown" };
 
 /** Limits the descriptions that are retained, because a program can generate functions without end. */
 const INTERNED_MAX = 5000;
-const interned = new Map<string, FunctionInfo>();
+const interned = new BoundedMap<string, FunctionInfo>(INTERNED_MAX);
 let nextId = 0;
 
 export class FunctionInfo {
@@ -36,13 +37,7 @@ export class FunctionInfo {
   /** `captures` must list every free variable that is not a global. A recursive callee is listed as unknown. */
   static of(source: string, captures: ReadonlyMap<string, ValueInfo>): FunctionInfo {
     const key = `${signatureOfAll(captures)}${source}`;
-    let info = interned.get(key);
-    if (info === undefined) {
-      if (interned.size >= INTERNED_MAX) interned.clear();
-      info = new FunctionInfo(source, captures);
-      interned.set(key, info);
-    }
-    return info;
+    return interned.getOrCreate(key, () => new FunctionInfo(source, captures));
   }
 
   private constructor(source: string, captures: ReadonlyMap<string, ValueInfo>) {

@@ -5,11 +5,11 @@ import type { ErrorCode } from "../lib/errors.js";
 import { VolleyError } from "../lib/errors.js";
 import type { NodeKind } from "./envelope-format.js";
 import { NODE } from "./envelope-format.js";
-import type { NodeRecord, Slot } from "./envelope-reader.js";
+import type { NodeRecord, NodeValue } from "./envelope-reader.js";
 import { resolveGlobalPath, wellKnownSymbol } from "./global-paths.js";
 import { newWatchedProxy } from "./value-origins.js";
 
-type Resolve = (slot: Slot) => unknown;
+type Resolve = (slot: NodeValue) => unknown;
 type Constructor = new (...args: unknown[]) => object;
 
 const FACTORIES: Partial<Record<NodeKind, (record: NodeRecord, resolve: Resolve) => unknown>> = {

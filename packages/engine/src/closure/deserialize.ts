@@ -9,6 +9,7 @@
  */
 
 import { assert } from "../lib/assert.js";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { isPackageFile } from "../lib/call-sites/call-site.js";
 import { createBuiltin } from "./deserialize-builtins.js";
 import { createInstance, registerDeserializedClass, resolveClassMember } from "./deserialize-classes.js";
@@ -16,7 +17,7 @@ import { addElement, applyIntegrityLevel, define, importMeta, setEntry } from ".
 import { memberFrom, moduleMember } from "./deserialize-modules.js";
 import type { DeserializedClass, WatchedVariable } from "./envelope-format.js";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, BLOCK_HANDLE, NODE } from "./envelope-format.js";
-import type { NodeRecord, Slot, SpecialProperty } from "./envelope-reader.js";
+import type { NodeRecord, NodeValue, SpecialProperty } from "./envelope-reader.js";
 import { EnvelopeReader, HOLE, NodeRef } from "./envelope-reader.js";
 import { compiledFactory, type Factory, recordRecipe } from "./factories.js";
 import { resolveGlobalPath } from "./global-paths.js";
@@ -51,7 +52,7 @@ export function openEnvelope(bytes: Uint8Array): Envelope {
 export class Envelope {
   readonly #reader: EnvelopeReader;
   readonly #factories: (Factory | undefined)[] = [];
-  readonly #orders = new Map<string, Uint32Array>();
+  readonly #orders = new BoundedMap<string, Uint32Array>(ORDERS_MAX);
   readonly #tables = new ReusedTables();
   #hasWasmLoader: boolean | undefined;
 
@@ -142,7 +143,6 @@ export class Envelope {
     if (cached !== undefined) return cached;
     const order = this.#reach(rootIndexes);
     if (key !== undefined) {
-      if (this.#orders.size >= ORDERS_MAX) this.#orders.clear();
       this.#orders.set(key, order);
     }
     return order;
@@ -236,11 +236,11 @@ class Deserializer {
     this.#values[id] = value;
   }
 
-  resolve(slot: Slot): unknown {
+  resolve(slot: NodeValue): unknown {
     return slot instanceof NodeRef ? this.#values[slot.id] : slot;
   }
 
-  #resolveAll(slots: readonly Slot[]): unknown[] {
+  #resolveAll(slots: readonly NodeValue[]): unknown[] {
     const values: unknown[] = new Array(slots.length);
     for (let index = 0; index < slots.length; index++) values[index] = this.resolve(slots[index]);
     return values;
@@ -459,20 +459,20 @@ class Deserializer {
     this.#fillProperties(made as object, record);
   }
 
-  #fillArray(array: unknown[], slots: readonly Slot[]): void {
+  #fillArray(array: unknown[], slots: readonly NodeValue[]): void {
     for (let index = 0; index < slots.length; index++) {
       const slot = slots[index];
       if (slot !== HOLE) array[index] = this.resolve(slot);
     }
   }
 
-  #fillLate(id: number, slots: readonly Slot[]): void {
+  #fillLate(id: number, slots: readonly NodeValue[]): void {
     if (!this.#late.has(id)) return;
     const { lateCount } = this.#reader.templates[this.#reader.record(id).numbers[0]!]!;
     this.#setLate(id, slots, lateCount);
   }
 
-  #setLate(id: number, slots: readonly Slot[], lateCount: number): void {
+  #setLate(id: number, slots: readonly NodeValue[], lateCount: number): void {
     this.#late.get(id)?.(this.#resolveAll(slots.slice(slots.length - lateCount)));
   }
 

@@ -18,14 +18,14 @@ export class NodeRef {
 export const HOLE: unique symbol = Symbol("hole");
 
 /** A primitive, a NodeRef or HOLE. */
-export type Slot = unknown;
+export type NodeValue = unknown;
 
 export interface SpecialProperty {
-  readonly key: Slot;
+  readonly key: NodeValue;
   readonly attributes: number;
   /** The value, or [get, set]. */
-  readonly value: Slot;
-  readonly set: Slot;
+  readonly value: NodeValue;
+  readonly set: NodeValue;
 }
 
 /** One node. `NodeDescription` documents the meaning of `strings`, `numbers` and `slots` for each kind. */
@@ -33,16 +33,16 @@ export interface NodeRecord {
   readonly kind: NodeKind;
   readonly strings: readonly string[];
   readonly numbers: readonly number[];
-  readonly slots: readonly Slot[];
+  readonly slots: readonly NodeValue[];
   readonly bytes: Uint8Array | undefined;
   /** The id of the block that holds the payload. Undefined if the payload is inline or absent. */
   readonly block: number | undefined;
-  readonly prototype: Slot;
+  readonly prototype: NodeValue;
   readonly hasPrototype: boolean;
   readonly keys: readonly string[];
-  readonly values: readonly Slot[];
+  readonly values: readonly NodeValue[];
   readonly special: readonly SpecialProperty[];
-  readonly privates: readonly { readonly classSlot: Slot; readonly values: readonly Slot[] }[];
+  readonly privates: readonly { readonly classSlot: NodeValue; readonly values: readonly NodeValue[] }[];
   /** One of CLOSED, or 0 for an extensible object. */
   readonly closed: number;
   /** All nodes that this one references. */
@@ -65,7 +65,7 @@ export class EnvelopeReader {
   readonly #strings: string[] = [];
   readonly templates: Template[] = [];
   readonly nodeCount: number;
-  readonly roots: readonly Slot[];
+  readonly roots: readonly NodeValue[];
   readonly watched: readonly WatchedVariable[];
   readonly #offsetsAt: number;
   readonly #records: (NodeRecord | undefined)[];
@@ -85,7 +85,7 @@ export class EnvelopeReader {
     for (let index = 0; index < stringCount; index++) this.#strings.push(reader.string());
     const templateCount = reader.varint();
     for (let index = 0; index < templateCount; index++) this.templates.push(this.#template(reader));
-    const roots: Slot[] = [];
+    const roots: NodeValue[] = [];
     const rootCount = reader.varint();
     for (let index = 0; index < rootCount; index++) roots.push(this.#slot(reader));
     this.roots = roots;
@@ -125,7 +125,7 @@ export class EnvelopeReader {
     return names;
   }
 
-  #slot(reader: ByteSource): Slot {
+  #slot(reader: ByteSource): NodeValue {
     switch (reader.byte()) {
       case SLOT.undefined:
         return undefined;
@@ -162,13 +162,13 @@ export class EnvelopeReader {
     for (let rest = reader.varint(); rest > 0; rest--) numbers.push(reader.double());
     const refs: number[] = [];
     let isFlat = true;
-    const slot = (): Slot => {
+    const slot = (): NodeValue => {
       const value = this.#slot(reader);
       if (value instanceof NodeRef) refs.push(value.id);
       return value;
     };
-    const many = (count: number): Slot[] => {
-      const found: Slot[] = new Array(count);
+    const many = (count: number): NodeValue[] => {
+      const found: NodeValue[] = new Array(count);
       for (let index = 0; index < count; index++) {
         const value = slot();
         if (value === HOLE || value instanceof NodeRef) isFlat = false;
@@ -184,14 +184,14 @@ export class EnvelopeReader {
     const sections = reader.byte();
     const prototype = (sections & SECTION.prototype) === 0 ? undefined : slot();
     const keys: string[] = [];
-    let values: readonly Slot[] = NONE;
+    let values: readonly NodeValue[] = NONE;
     if ((sections & SECTION.plain) !== 0) {
       const count = reader.varint();
       for (let index = 0; index < count; index++) keys.push(this.#string(reader));
       values = many(count);
     }
     const special = (sections & SECTION.special) === 0 ? NONE : this.#special(reader, slot);
-    const privates: { classSlot: Slot; values: Slot[] }[] = [];
+    const privates: { classSlot: NodeValue; values: NodeValue[] }[] = [];
     if ((sections & SECTION.privates) !== 0) {
       for (let rest = reader.varint(); rest > 0; rest--)
         privates.push({ classSlot: slot(), values: many(reader.varint()) });
@@ -215,7 +215,7 @@ export class EnvelopeReader {
     };
   }
 
-  #special(reader: ByteSource, slot: () => Slot): SpecialProperty[] {
+  #special(reader: ByteSource, slot: () => NodeValue): SpecialProperty[] {
     const found: SpecialProperty[] = [];
     for (let rest = reader.varint(); rest > 0; rest--) {
       const key = slot();

@@ -1,7 +1,7 @@
 /** Compares the values that two envelopes hold, without deserializing them. */
 
 import { NODE } from "./envelope-format.js";
-import { type EnvelopeReader, NodeRef, type Slot } from "./envelope-reader.js";
+import { type EnvelopeReader, NodeRef, type NodeValue } from "./envelope-reader.js";
 
 /** A root of an envelope. */
 export interface CapturedRoot {
@@ -40,7 +40,7 @@ export function areEqualCaptures(first: CapturedRoot, second: CapturedRoot): boo
   return true;
 }
 
-function contentsOf(envelope: EnvelopeReader, id: number): Record<string, Slot> {
+function contentsOf(envelope: EnvelopeReader, id: number): Record<string, NodeValue> {
   const { refs: _, numbers, ...record } = envelope.record(id);
   const [template = 0, ...rest] = numbers;
   return { ...record, numbers: TEMPLATE_KINDS.has(record.kind) ? [envelope.templates[template], ...rest] : numbers };

@@ -1,5 +1,6 @@
 /** Compiles the factories of functions and classes (`factory-source.ts`) once per thread. */
 
+import { BoundedMap } from "../lib/bounded-map.js";
 import type { Template } from "./envelope-format.js";
 import type { DeserializeHost } from "./types.js";
 
@@ -10,17 +11,14 @@ export type Factory = (...values: readonly unknown[]) => unknown;
  * recompile.
  */
 const FACTORIES_MAX = 20_000;
-const factories = new Map<string, Factory>();
+const factories = new BoundedMap<string, Factory>(FACTORIES_MAX);
 
 export function compiledFactory(template: Template, host: DeserializeHost): Factory {
   const key = `${template.file}\n${template.line}:${template.column}\n${template.text}`;
-  let factory = factories.get(key);
-  if (factory === undefined) {
-    factory = host.compile(template.text, template.file, template.line, template.column) as Factory;
-    if (factories.size >= FACTORIES_MAX) factories.delete(factories.keys().next().value as string);
-    factories.set(key, factory);
-  }
-  return factory;
+  return factories.getOrCreate(
+    key,
+    () => host.compile(template.text, template.file, template.line, template.column) as Factory,
+  );
 }
 
 /** What a function was created from, so that the `arrayPooling` pass can create a rewritten copy. */

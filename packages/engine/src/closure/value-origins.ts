@@ -7,7 +7,7 @@ import { NODE, type NodeKind } from "./envelope-format.js";
  * "program" is a function or class of the user's own code. "shared" is not a task's copy of the driver's state: a module, a
  * global, a result of `vc.setup`, an accumulator, a logger, or a value that is built again, such as a pool of random bytes.
  */
-type Origin = "program" | "shared";
+type ValueOwner = "program" | "shared";
 
 const SHARED_KINDS: ReadonlySet<NodeKind> = new Set([
   NODE.module,
@@ -19,7 +19,7 @@ const SHARED_KINDS: ReadonlySet<NodeKind> = new Set([
   NODE.require,
 ]);
 
-const valueToOrigin = new WeakMap<object, Origin>();
+const valueToOrigin = new WeakMap<object, ValueOwner>();
 
 /** `file` is the script of a function or class. */
 export function recordOrigin(value: unknown, kind: NodeKind, file: string | undefined): void {
@@ -38,7 +38,7 @@ export function isProgramFile(file: string): boolean {
   return file !== "" && !isPackageFile(file);
 }
 
-export function originOf(value: object): Origin | undefined {
+export function originOf(value: object): ValueOwner | undefined {
   return valueToOrigin.get(value);
 }
 

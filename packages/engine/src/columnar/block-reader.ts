@@ -1,4 +1,5 @@
 /** Decodes blocks into rows lazily, so only the requested batches and columns are decoded. */
+import { BoundedMap } from "../lib/bounded-map.js";
 import { joinArrays } from "../lib/join-arrays.js";
 import { ColumnBatch, shapeOf, VALUE_SHAPE } from "./column-batch.js";
 import { ColumnBuffers } from "./decode/column-buffers.js";
@@ -27,7 +28,7 @@ const DICTIONARY_COLUMN = locateColumn({ kind: "utf8", nulls: "none" }, 0, 0);
 const SCHEMAS_MAX = 256;
 /** Larger schemas are not cached. */
 const SCHEMA_BYTES_MAX = 1 << 14;
-const schemas = new Map<string, ReadSchema>();
+const schemas = new BoundedMap<string, ReadSchema>(SCHEMAS_MAX);
 
 /**
  * Returns a reusable iterable over the batches of a block, or of several concatenated blocks. Throws BLOCK_CORRUPT
@@ -156,13 +157,7 @@ function readSchema(metadata: Uint8Array): ReadSchema {
     0,
     metadata.length,
   );
-  let schema = schemas.get(key);
-  if (schema === undefined) {
-    schema = toReadSchema(decodeSchema(metadata));
-    if (schemas.size >= SCHEMAS_MAX) schemas.clear();
-    schemas.set(key, schema);
-  }
-  return schema;
+  return schemas.getOrCreate(key, () => toReadSchema(decodeSchema(metadata)));
 }
 
 function toReadSchema(schema: BlockSchema): ReadSchema {

@@ -7,6 +7,7 @@
  */
 
 import { signatureOf } from "../analysis/function-info.js";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { LateHashPartitioner } from "../lineage/late-hash-partitioner.js";
 import type { RddNode } from "../lineage/node.js";
 import { HashPartitioner, RangePartitioner } from "../lineage/partitioner.js";
@@ -22,7 +23,7 @@ const ENTRIES_MAX = 20;
 const DEPTH_MAX = 3;
 
 /** Each entry is a function of the pipeline's operators, so that the cache keeps no lineage alive. */
-const cache = new Map<string, (owners: readonly Owner[]) => CompiledPipeline>();
+const cache = new BoundedMap<string, (owners: readonly Owner[]) => CompiledPipeline>(CACHED_MAX);
 const objectIds = new WeakMap<object, number>();
 let nextId = 0;
 
@@ -36,12 +37,7 @@ export function compileCached(request: PipelineRequest, options: CompilerOptions
   );
   const use = end.kind === "write" ? JSON.stringify(end.use) : undefined;
   const key = [head.kind, end.kind, use, isAsync, offersRows, [...options.optimizations], ...ownerKeys].join("\n");
-  let entry = cache.get(key);
-  if (entry === undefined) {
-    if (cache.size >= CACHED_MAX) cache.clear();
-    entry = detach(compilePipeline(request, options), owners);
-    cache.set(key, entry);
-  }
+  const entry = cache.getOrCreate(key, () => detach(compilePipeline(request, options), owners));
   return entry(owners);
 }
 

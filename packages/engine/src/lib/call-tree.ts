@@ -9,7 +9,7 @@ export const CALL_NODES_MAX = 1_500;
 export const FRAME_TEXT_MAX = 256;
 
 /** A function. `line` and `column` are those of its definition, from 1, or 0 if it has no source file. */
-export interface Frame {
+export interface CallFrame {
   readonly name: string;
   readonly file: string;
   readonly line: number;
@@ -17,7 +17,7 @@ export interface Frame {
   readonly kind: FrameKind;
 }
 
-export interface CallNode extends Frame {
+export interface CallNode extends CallFrame {
   /** The index of the caller, which is less than this node's, or -1. */
   readonly parent: number;
   /** The time in the function itself, without its callees. */

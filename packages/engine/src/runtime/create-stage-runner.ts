@@ -7,6 +7,7 @@ import { originOf } from "../closure/value-origins.js";
 import { encodeRows } from "../columnar/block-writer.js";
 import { NumberGathers } from "../columnar/encode/number-copy-loops.js";
 import { assert } from "../lib/assert.js";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { warnOnce } from "../lib/task-warnings.js";
 import { CapturedObjects } from "../lib/values/captured-objects.js";
 import type { OpenPipeline } from "./modules/inputs.js";
@@ -39,27 +40,17 @@ type Compiled = (t: TaskRuntime, bindings: readonly unknown[], pipeline: Running
 const COMPILED_MAX = 2000;
 
 export class ProgramCache {
-  readonly #compiled = new Map<string, Compiled>();
-  readonly #gathers = new Map<string, NumberGathers>();
+  readonly #compiled = new BoundedMap<string, Compiled>(COMPILED_MAX);
+  readonly #gathers = new BoundedMap<string, NumberGathers>(COMPILED_MAX);
 
   get(source: string, host: CodeHost): Compiled {
-    return memoizeBySource(this.#compiled, source, () => host.compile(source, "volley:stage", 0, 0) as Compiled);
+    return this.#compiled.getOrCreate(source, () => host.compile(source, "volley:stage", 0, 0) as Compiled);
   }
 
   /** Returns the instance shared by all stages that have these sources. */
   numberGathers(sources: readonly string[]): NumberGathers {
-    return memoizeBySource(this.#gathers, sources.join(""), () => new NumberGathers());
+    return this.#gathers.getOrCreate(sources.join(""), () => new NumberGathers());
   }
-}
-
-function memoizeBySource<T>(cache: Map<string, T>, source: string, create: () => T): T {
-  let value = cache.get(source);
-  if (value === undefined) {
-    value = create();
-    if (cache.size >= COMPILED_MAX) cache.delete(cache.keys().next().value as string);
-    cache.set(source, value);
-  }
-  return value;
 }
 
 /** `envelope(id)` returns an envelope's bytes. All stages that run in a slot share one `programs` cache. */

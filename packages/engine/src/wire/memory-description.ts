@@ -2,7 +2,7 @@
 
 import type { CrashReport } from "./crash-report.js";
 
-type Slot = CrashReport["slots"][number];
+type ReportedSample = CrashReport["slots"][number];
 
 /** A table smaller than this fraction of the heap is not considered the cause. */
 const TABLE_FRACTION = 0.3;
@@ -18,7 +18,7 @@ export const MEMORY_REMEDY =
 const mib = (bytes: number) => `${Math.round(bytes / 2 ** 20)} MiB`;
 
 /** Returns a one-line description. `slot` is the slot that ran the failed task. */
-export function describeMemoryUse(report: CrashReport, slot: Slot | undefined): string {
+export function describeMemoryUse(report: CrashReport, slot: ReportedSample | undefined): string {
   const { rssBytes, budgetBytes, storageBytes, executionBytes, heapLimitBytes } = report;
   const parts: string[] = [];
   if (slot !== undefined) {
@@ -38,7 +38,7 @@ export function describeMemoryUse(report: CrashReport, slot: Slot | undefined): 
 }
 
 /** The site of the operator whose table filled the heap; undefined when none did. */
-export function siteOfLargeTable(slot: Slot | undefined): number | undefined {
+export function siteOfLargeTable(slot: ReportedSample | undefined): number | undefined {
   const table = slot?.table;
   if (slot === undefined || table === undefined || table.bytes < slot.heapUsedBytes * TABLE_FRACTION) return undefined;
   return table.site;

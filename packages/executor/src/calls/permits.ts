@@ -4,6 +4,7 @@
  * period's length holds too many calls, however late timers and replies are.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import { DELAY_MS_MAX } from "@volley/engine/lib/retry.js";
 import type { LimitUse, RateLimit } from "@volley/engine/runtime/calls/call-host.js";
 import { PERMITS_MAX } from "@volley/engine/wire/limits.js";
@@ -32,7 +33,7 @@ export interface Waiter {
   reject(error: unknown): void;
 }
 
-const idToPermits = new Map<number, Permits>();
+const idToPermits = new BoundedMap<number, Permits>(LIMITS_MAX);
 const clock = new DriverClock();
 
 /** Returns the time between two permits, and the time for which each is valid. */
@@ -77,9 +78,7 @@ export function pauseLimits(limits: readonly { limitId: number }[], delayMs: num
 
 /** Queues a waiter for a permit. Returns a function that withdraws it. */
 export function waitForPermit(limit: RateLimit, waiter: Waiter): () => void {
-  const permits = idToPermits.get(limit.limitId) ?? new Permits();
-  if (idToPermits.set(limit.limitId, permits).size > LIMITS_MAX) idToPermits.delete(idToPermits.keys().next().value!);
-  return permits.add(waiter, limit);
+  return idToPermits.getOrCreate(limit.limitId, () => new Permits()).add(waiter, limit);
 }
 
 class Permits {

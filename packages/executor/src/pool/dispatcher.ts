@@ -6,7 +6,7 @@
 import { ROW_GRACE_MS, type TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
 import type { TaskProgressReport } from "@volley/engine/wire/messages.js";
 import { ProcessSettings } from "../shared/task-environment.js";
-import type { PoolState, SentTask, Slot, SlotPoolHost } from "./pool-state.js";
+import type { PooledSlot, PoolState, SentTask, SlotPoolHost } from "./pool-state.js";
 import type { ProgramStore } from "./program-store.js";
 import type { ThreadGrowth } from "./thread-growth.js";
 
@@ -49,7 +49,7 @@ export class Dispatcher {
     this.#growth.schedule();
   }
 
-  markRunning(slot: Slot, { task, run }: SentTask): void {
+  markRunning(slot: PooledSlot, { task, run }: SentTask): void {
     const pool = this.#pool;
     slot.state = "busy";
     slot.task = task;
@@ -78,7 +78,7 @@ export class Dispatcher {
     if (stealing.slotsWanted > 0) this.dispatch();
   }
 
-  #startTheft(slot: Slot): void {
+  #startTheft(slot: PooledSlot): void {
     const recruited = this.#pool.stealing.recruit(slot.thread.id, ({ stageKey }) => this.#programs.has(stageKey));
     if (recruited === undefined) return;
     const { task, theft } = recruited;
@@ -87,7 +87,7 @@ export class Dispatcher {
     Object.assign(slot, { state: "busy", task, theft, run });
   }
 
-  #send(host: SlotPoolHost, slot: Slot, task: TaskSpec, ahead: boolean): SentTask {
+  #send(host: SlotPoolHost, slot: PooledSlot, task: TaskSpec, ahead: boolean): SentTask {
     const envelopeOf = (id: number) => this.#programs.envelope(id);
     const stage = this.#programs.stage(task.stageKey);
     return { task, run: slot.thread.start(task, stage, envelopeOf, host.localInputBlocks(task), ahead) };
@@ -131,7 +131,7 @@ export class Dispatcher {
     const { environment } = this.#programs.stage(task.stageKey);
     if (environment === undefined) return true;
     this.#pool.rowGraceMs = environment.rowGraceMs ?? ROW_GRACE_MS;
-    const isBusy = (slot: Slot) => slot.task !== undefined || slot.next !== undefined;
+    const isBusy = (slot: PooledSlot) => slot.task !== undefined || slot.next !== undefined;
     if (this.#settings.conflictWith(environment) && [...this.#pool.slots.values()].some(isBusy)) {
       this.#pool.tasks.putBack(task.taskId);
       return false;

@@ -63,7 +63,7 @@ export interface SlotPoolOptions extends SlotOptions {
 const OFFERED_SHARE = 1 / 16;
 const OFFERED_MIB_MAX = 32;
 
-export interface Slot {
+export interface PooledSlot {
   readonly thread: SlotThread;
   state: "starting" | "idle" | "busy" | "ending";
   task: TaskSpec | undefined;
@@ -88,7 +88,7 @@ export class PoolState {
   readonly options: SlotPoolOptions;
   readonly tasks = new TaskTable();
   /** By the id of their thread, oldest first. */
-  readonly slots = new Map<number, Slot>();
+  readonly slots = new Map<number, PooledSlot>();
   readonly stealing: WorkStealing;
   /** Undefined until the executor has started. */
   host: SlotPoolHost | undefined;
@@ -104,7 +104,7 @@ export class PoolState {
   }
 
   /** Returns the slot that owns a task, and those that are finishing its rows after it has been cancelled. */
-  slotsOf(taskId: number): Slot[] {
+  slotsOf(taskId: number): PooledSlot[] {
     return [...this.slots.values()].filter(
       ({ task, theft, hasStolenRows }) => task?.taskId === taskId && (theft === undefined || hasStolenRows === true),
     );
@@ -121,7 +121,7 @@ export class PoolState {
   }
 
   /** Requeues the task that was sent ahead to a slot. Returns false if there is none or it has already started. */
-  reclaim(slot: Slot): boolean {
+  reclaim(slot: PooledSlot): boolean {
     const { next } = slot;
     if (next === undefined || !slot.thread.takeBack(next.run)) return false;
     slot.next = undefined;

@@ -12,7 +12,7 @@ import { failureOf } from "../shared/failure.js";
 import type { FromSlot } from "../shared/slot-messages.js";
 import { Dispatcher } from "./dispatcher.js";
 import { outOfMemory, sampleOf, slotToKill } from "./out-of-memory.js";
-import { PoolState, type Slot, type SlotPoolHost, type SlotPoolOptions } from "./pool-state.js";
+import { type PooledSlot, PoolState, type SlotPoolHost, type SlotPoolOptions } from "./pool-state.js";
 import type { ProgramStore } from "./program-store.js";
 import { type SlotEvents, type SlotMessage, SlotThread } from "./slot-thread.js";
 import { TaskEndings } from "./task-endings.js";
@@ -175,7 +175,7 @@ export class SlotPool {
    * Terminating a thread that a native library works for, or calls back into, aborts the process with a C++ error. Such a
    * task is cancelled first. If it does not end, the executor's time limit for stopping ends the process.
    */
-  async #leave(slot: Slot, why: Failure): Promise<void> {
+  async #leave(slot: PooledSlot, why: Failure): Promise<void> {
     const { thread } = slot;
     while (thread.hasCalledNative && slot.task !== undefined) {
       thread.cancel(slot.run);
@@ -201,11 +201,11 @@ export class SlotPool {
       gone: (thread, failure) => this.#retired.delete(thread) || this.#onThreadExit(slot, failure),
     };
     const thread = new SlotThread(this.#pool.options, events);
-    const slot: Slot = { thread, state: "starting", task: undefined, run: 0, next: undefined };
+    const slot: PooledSlot = { thread, state: "starting", task: undefined, run: 0, next: undefined };
     this.#pool.slots.set(thread.id, slot);
   }
 
-  #receive(slot: Slot, message: SlotMessage): void {
+  #receive(slot: PooledSlot, message: SlotMessage): void {
     switch (message.type) {
       case "ready":
         this.#failedStarts = 0;
@@ -230,7 +230,7 @@ export class SlotPool {
     }
   }
 
-  #ended(slot: Slot, message: FromSlot & { run: number }): void {
+  #ended(slot: PooledSlot, message: FromSlot & { run: number }): void {
     if (slot.run !== message.run || slot.state !== "busy") return;
     if (message.type === "succeeded") {
       const { outcome, metrics, runMs } = message;
@@ -248,7 +248,7 @@ export class SlotPool {
     this.#dispatcher.dispatch();
   }
 
-  #lateError(slot: Slot, failure: Failure): void {
+  #lateError(slot: PooledSlot, failure: Failure): void {
     if (slot.state === "ending" && !this.#retired.has(slot.thread)) return;
     this.#reportIfLate(slot, failure);
     this.#endings.fail(slot, failure);
@@ -256,13 +256,13 @@ export class SlotPool {
   }
 
   /** A failure is also late if it only ends a theft, whose owner may never hear of it. */
-  #reportIfLate({ task, theft, thread }: Slot, failure: Failure): void {
+  #reportIfLate({ task, theft, thread }: PooledSlot, failure: Failure): void {
     if (task === undefined || (theft !== undefined && failure.details.isPermanent === true))
       this.#pool.host?.failedLate({ jobId: thread.jobId, failure });
   }
 
   /** The slot has refused to start its task, because an earlier one changed the thread. The task runs on another. */
-  #tainted(slot: Slot, { run, what, hasPendingWork }: FromSlot & { type: "tainted" }): void {
+  #tainted(slot: PooledSlot, { run, what, hasPendingWork }: FromSlot & { type: "tainted" }): void {
     if (slot.run !== run || slot.task === undefined) return;
     const { task } = slot;
     if (slot.theft !== undefined) {
@@ -279,7 +279,7 @@ export class SlotPool {
   }
 
   /** Replaces a thread, and lets it finish what its tasks left pending, such as a write that nothing awaits. */
-  #retire(slot: Slot, why: Failure): void {
+  #retire(slot: PooledSlot, why: Failure): void {
     const { thread } = slot;
     this.#requeueNext(slot, why);
     slot.state = "ending";
@@ -294,7 +294,7 @@ export class SlotPool {
     void oldest.terminate(failure);
   }
 
-  #onThreadExit(slot: Slot, failure: Failure): void {
+  #onThreadExit(slot: PooledSlot, failure: Failure): void {
     if (slot.state === "starting" && ++this.#failedStarts >= FAILED_STARTS_MAX) return this.#stuck(failure);
     slot.state = "ending";
     this.#pool.slots.delete(slot.thread.id);
@@ -304,7 +304,7 @@ export class SlotPool {
     if (!this.#pool.isStopped) this.#startSlot();
   }
 
-  #outOfMemory(slot: Slot, what: string): Failure {
+  #outOfMemory(slot: PooledSlot, what: string): Failure {
     return outOfMemory(what, (this.#pool.host as SlotPoolHost).words(), slot);
   }
 
@@ -317,7 +317,7 @@ export class SlotPool {
     this.#terminate(slot, failure);
   }
 
-  #terminate(slot: Slot, why: Failure): void {
+  #terminate(slot: PooledSlot, why: Failure): void {
     this.#requeueNext(slot, why);
     slot.state = "ending";
     const late = () =>
@@ -331,7 +331,7 @@ export class SlotPool {
   }
 
   /** Requeues the task that was sent ahead to a terminating slot. If that task has already started, it fails too. */
-  #requeueNext(slot: Slot, why: Failure): void {
+  #requeueNext(slot: PooledSlot, why: Failure): void {
     const { next } = slot;
     if (next === undefined || this.#pool.reclaim(slot)) return;
     slot.next = undefined;

@@ -3,7 +3,7 @@
 import type { ErrorDetails, Failure } from "@volley/engine/lib/errors.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
 import type { TaskSpec } from "@volley/engine/runtime/task/task-spec.js";
-import type { PoolState, Slot, TaskEnding } from "./pool-state.js";
+import type { PooledSlot, PoolState, TaskEnding } from "./pool-state.js";
 import type { TaskKiller } from "./task-killer.js";
 
 export class TaskEndings {
@@ -22,7 +22,7 @@ export class TaskEndings {
   }
 
   /** Ends the slot's task or theft, if it has one. The caller must update the slot's state. */
-  finish(slot: Slot, ending: TaskEnding): void {
+  finish(slot: PooledSlot, ending: TaskEnding): void {
     const pool = this.#pool;
     const { task, theft } = slot;
     if (task === undefined) return;
@@ -39,7 +39,7 @@ export class TaskEndings {
     else this.#report(task, isShared ? withDetails(ending, { isParallel: true }) : ending);
   }
 
-  fail(slot: Slot, failure: Failure): void {
+  fail(slot: PooledSlot, failure: Failure): void {
     this.finish(slot, { outcome: "failed", failure, runMs: 0 });
   }
 
@@ -61,7 +61,7 @@ export class TaskEndings {
     });
   }
 
-  #endTheft(slot: Slot, task: TaskSpec, theft: Theft, ending: TaskEnding): void {
+  #endTheft(slot: PooledSlot, task: TaskSpec, theft: Theft, ending: TaskEnding): void {
     slot.task = undefined;
     slot.theft = undefined;
     slot.hasStolenRows = false;

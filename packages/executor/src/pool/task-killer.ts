@@ -8,16 +8,16 @@
 
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import { failureOf } from "../shared/failure.js";
-import type { PoolState, Slot } from "./pool-state.js";
+import type { PooledSlot, PoolState } from "./pool-state.js";
 
 /** After its grace period, a row runs for this much longer, so that the driver can ask which row it is. */
 const INSPECTION_MS = 1_000;
 
 export class TaskKiller {
   readonly #pool: PoolState;
-  readonly #terminate: (slot: Slot, why: Failure) => void;
+  readonly #terminate: (slot: PooledSlot, why: Failure) => void;
 
-  constructor(pool: PoolState, terminate: (slot: Slot, why: Failure) => void) {
+  constructor(pool: PoolState, terminate: (slot: PooledSlot, why: Failure) => void) {
     this.#pool = pool;
     this.#terminate = terminate;
   }
@@ -28,7 +28,7 @@ export class TaskKiller {
     if (state?.kind === "queued") {
       pool.endAsKilled(pool.tasks.taskOf(taskId));
     } else if (state?.kind === "running" || state?.kind === "ahead") {
-      const slot = pool.slots.get(state.slotId) as Slot;
+      const slot = pool.slots.get(state.slotId) as PooledSlot;
       if (state.kind === "ahead" && pool.reclaim(slot)) return this.kill(taskId, reason, false);
       pool.tasks.move(taskId, { ...state, kind: "stopping", reason });
       const graceMs = isGraceful ? pool.rowGraceMs : 0;
@@ -49,14 +49,14 @@ export class TaskKiller {
     }
   }
 
-  #cancel(slot: Slot, run: number, reason: string, graceMs: number): void {
+  #cancel(slot: PooledSlot, run: number, reason: string, graceMs: number): void {
     slot.thread.cancel(run, graceMs > 0);
     const abort = () => slot.run === run && slot.task !== undefined && this.#cancel(slot, run, reason, 0);
     if (graceMs > 0) this.#pool.after(graceMs + INSPECTION_MS, abort);
     else this.#terminateLater(slot, run, reason);
   }
 
-  #terminateLater(slot: Slot, run: number, reason: string): void {
+  #terminateLater(slot: PooledSlot, run: number, reason: string): void {
     this.#pool.after(this.#pool.options.killGraceMs, () => {
       if (slot.run !== run || slot.task === undefined || slot.state !== "busy") return;
       // The driver gives up on the executor if the call never returns.

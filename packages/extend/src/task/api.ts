@@ -6,6 +6,7 @@ export { copyRow } from "@volley/engine/columnar/values/row-copier.js";
 export { withArgumentCheck } from "@volley/engine/lib/arguments/argument-count.js";
 export { oneOf } from "@volley/engine/lib/arguments/check-options.js";
 export { nearestName } from "@volley/engine/lib/arguments/edit-distance.js";
+export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { defineErrors } from "@volley/engine/lib/errors.js";
 export { isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 export { KeyMap } from "@volley/engine/lib/keys/key-map.js";

@@ -17,7 +17,7 @@ import { storedTypeOf } from "./arrow-types.js";
 import { checkData } from "./check-data.js";
 import { countRowsBefore, type IpcLayout, readBlock, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
-import { describeType, nameOf, type Origin, type ValueReader, valueReader } from "./to-rows.js";
+import { type ArrowSource, describeType, nameOf, type ValueReader, valueReader } from "./to-rows.js";
 
 /** A selected column, and the reader of its values in the current batch. */
 interface Cursor {
@@ -63,7 +63,7 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
     context,
   );
   const batches = decoding(path, () => loadArrow().RecordBatchReader.from(messagesOf(input, layout, range)));
-  const origin: Origin = {
+  const origin: ArrowSource = {
     Vector: loadArrow().Vector,
     unsupported: (problem) => unsupportedFile(path, `${problem}. Leave it out with the option columns`),
     invalid: (problem) => damagedFile(path, problem),

@@ -15,7 +15,7 @@ import { nanosecondsPerTick } from "./time-units.js";
 export type ValueReader = (index: number) => unknown;
 
 /** Where the data comes from. */
-export interface Origin {
+export interface ArrowSource {
   /** The class of the copy of apache-arrow that created the data. */
   readonly Vector: typeof Vector;
   /** Creates the error for a field that cannot be read. */
@@ -63,7 +63,7 @@ export function tableRows(table: Table): { length: number; slice(start?: number,
   // Not `instanceof`, so that tables from older copies of apache-arrow are accepted too.
   if (!Array.isArray(table?.batches) || !Array.isArray(table.schema?.fields))
     throw invalid("fromArrow takes a Table of apache-arrow; read IPC bytes with tableFromIPC first");
-  const origin: Origin = {
+  const origin: ArrowSource = {
     Vector: table.batches[0]?.getChildAt(0)?.constructor as typeof Vector,
     unsupported: (problem) => invalid(`fromArrow: ${problem}; leave it out with table.select`),
     invalid: (problem) => invalid(`fromArrow: ${problem}`),
@@ -82,7 +82,7 @@ export function tableRows(table: Table): { length: number; slice(start?: number,
 }
 
 /** Copies the buffers of a column, so that the caller may change them. `dictionaries` maps those seen to their copies. */
-function copyOfColumn(data: Data, origin: Origin, dictionaries: Map<Vector, Vector>): Data {
+function copyOfColumn(data: Data, origin: ArrowSource, dictionaries: Map<Vector, Vector>): Data {
   const copyOf = (part: Data) => copyOfColumn(part, origin, dictionaries);
   const { type, offset, length, nullCount, children, variadicBuffers } = data;
   const buffers = copyRow(data.buffers);
@@ -99,12 +99,12 @@ function copyOfColumn(data: Data, origin: Origin, dictionaries: Map<Vector, Vect
  * Throws for a union, an interval, or a struct with two fields of one name. `path` names the field, and `requested` is its type
  * in the user's schema, which decides whether timestamps are read as text.
  */
-export function valueReader(data: Data, path: string, origin: Origin, requested: ValueType): ValueReader {
+export function valueReader(data: Data, path: string, origin: ArrowSource, requested: ValueType): ValueReader {
   const read = presentValueReader(data, path, origin, requested);
   return data.nullCount === 0 ? read : (index) => (data.getValid(index) ? read(index) : null);
 }
 
-function presentValueReader(data: Data, path: string, origin: Origin, requested: ValueType): ValueReader {
+function presentValueReader(data: Data, path: string, origin: ArrowSource, requested: ValueType): ValueReader {
   const { DataType: is } = loadArrow();
   const { type, values, valueOffsets, stride } = data;
   if (is.isUnion(type) || is.isInterval(type))
@@ -147,7 +147,7 @@ function structReader(
   fields: readonly Field[],
   children: readonly Data[],
   path: string,
-  origin: Origin,
+  origin: ArrowSource,
   requested = UNKNOWN_TYPE,
 ): ValueReader {
   const names = fields.map(nameOf);
@@ -173,7 +173,7 @@ function structReader(
 function listReader(
   { type, children, valueOffsets, stride }: Data,
   path: string,
-  origin: Origin,
+  origin: ArrowSource,
   requested: ValueType,
 ): ValueReader {
   const { DataType: is } = loadArrow();
@@ -196,7 +196,7 @@ function listReader(
 }
 
 /** Each delta of a dictionary is one chunk of its vector. */
-function dictionaryReader(dictionary: Vector, path: string, origin: Origin, requested: ValueType): ValueReader {
+function dictionaryReader(dictionary: Vector, path: string, origin: ArrowSource, requested: ValueType): ValueReader {
   const read =
     dictionaryReaders.get(dictionary) ??
     concatenated(dictionary.data.map((data) => [data.length, valueReader(data, path, origin, requested)]));

@@ -6,6 +6,7 @@ import { decompressZstd } from "hyparquet-compressors";
 import { UNKNOWN_TYPE } from "volley/schema";
 import { avroDecoder } from "../avro/avro.js";
 import { type AvroType, parseAvro } from "../avro/avro-schema.js";
+import { readVarint } from "../base/varint.js";
 import { hasMagic } from "../read/random-access.js";
 
 const MAGIC = "Obj\x01";
@@ -13,12 +14,15 @@ const SYNC_BYTES = 16;
 /** Writers start a new block after some kilobytes, or else after one manifest. */
 const BLOCK_BYTES_MAX = 256 << 20;
 
+/** A number holds a varint of this many bytes exactly. */
+const LENGTH_BYTES_MAX = 7;
+
 const DECOMPRESSORS: Readonly<Record<string, (block: Buffer) => Uint8Array>> = {
   null: (block) => block,
   deflate: (block) => inflateRawSync(block, { maxOutputLength: BLOCK_BYTES_MAX }),
   zstandard: (block) => decompressZstd(block),
   snappy(block) {
-    const length = readVarint(block, 0).value;
+    const length = readVarint({ bytes: block, at: 0 });
     if (length > BLOCK_BYTES_MAX) throw new Error("a block is too large");
     const output = new Uint8Array(length);
     snappyUncompress(block.subarray(0, -4), output);
@@ -40,8 +44,10 @@ export function openAvroFile(contents: Uint8Array): AvroFile {
   if (!hasMagic(bytes.subarray(0, MAGIC.length), MAGIC)) throw new Error("it is not an Avro file");
   let at = MAGIC.length;
   const long = () => {
-    const { value, end } = readVarint(bytes, at);
-    at = end;
+    const cursor = { bytes, at };
+    const value = readVarint(cursor);
+    if (cursor.at > Math.min(bytes.length, at + LENGTH_BYTES_MAX)) throw new Error("it has an invalid length");
+    at = cursor.at;
     return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
   };
   const take = (length: number) => {
@@ -78,13 +84,4 @@ export function openAvroFile(contents: Uint8Array): AvroFile {
     }
   }
   return { schema, metadata, records };
-}
-
-function readVarint(bytes: Buffer, start: number): { value: number; end: number } {
-  let value = 0;
-  for (let at = start; at < Math.min(bytes.length, start + 7); at++) {
-    value += (bytes[at]! & 0x7f) * 128 ** (at - start);
-    if (bytes[at]! < 0x80) return { value, end: at + 1 };
-  }
-  throw new Error("it has an invalid length");
 }

@@ -7,8 +7,8 @@ import { brotliDecompressSync, gunzipSync } from "node:zlib";
 import { type CompressionCodec, type SchemaTree, snappyUncompress } from "hyparquet";
 import type { parquetHeader } from "hyparquet/src/column.js";
 import { decompressLz4, decompressLz4Raw, decompressZstd } from "hyparquet-compressors";
+import { type ByteCursor, readVarint } from "../base/varint.js";
 import { PAGE_BYTES_MAX, VALUES_MAX } from "../read/memory-limits.js";
-import { type ByteCursor, readVarint } from "./thrift-length.js";
 
 export type PageHeader = ReturnType<typeof parquetHeader>;
 

@@ -3,7 +3,7 @@
  * "Run Length Encoding / Bit-Packing Hybrid" in Encodings.md in apache/parquet-format.
  */
 
-import { type ByteCursor, readVarint } from "./thrift-length.js";
+import { type ByteCursor, readVarint } from "../base/varint.js";
 
 export class RunReader {
   readonly #cursor: ByteCursor;

@@ -3,6 +3,8 @@
  * size. See doc/specs/thrift-compact-protocol.md in apache/thrift.
  */
 
+import { type ByteCursor, readVarint } from "../base/varint.js";
+
 const BYTE = 3;
 const DOUBLE = 7;
 const BINARY = 8;
@@ -15,22 +17,6 @@ export function thriftLength(bytes: Uint8Array): number | undefined {
   const cursor = { bytes, at: 0 };
   skip(cursor, STRUCT, 0);
   return cursor.at <= bytes.length ? cursor.at : undefined;
-}
-
-export interface ByteCursor {
-  readonly bytes: Uint8Array;
-  at: number;
-}
-
-/** Reads an unsigned LEB128 integer. Bytes beyond the end count as zero. */
-export function readVarint(cursor: ByteCursor): number {
-  let value = 0;
-  for (let weight = 1; weight < 2 ** 70; weight *= 128) {
-    const byte = cursor.bytes[cursor.at++] ?? 0;
-    value += (byte & 127) * weight;
-    if (byte < 128) return value;
-  }
-  throw new Error("an integer is too long");
 }
 
 function skip(cursor: ByteCursor, type: number, depth: number): void {

@@ -26,12 +26,12 @@ export interface ModelData {
 
 /** Adds a model's columns to a row, in place. Returns false to drop the row. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most steps never drop a row and return nothing
-export type Step = (row: Row) => boolean | void;
+export type RowTransform = (row: Row) => boolean | void;
 
 /** A kind has `step` if it works row by row, `transform` if it is distributed, and neither if it has `stages`. */
 export interface ModelKind<Data> {
   /** Prepares the row function. It is called once per task or `toFunction`. */
-  step?(data: Data): Step;
+  step?(data: Data): RowTransform;
   transform?(data: Data, rows: RDD<unknown>): RDD<unknown>;
   /** Returns the public fields and methods that the model has in addition to its data. */
   fields?(data: Data): object;

@@ -2,7 +2,7 @@
 
 import { type Row, readVector } from "../data/columns.js";
 import { argMax, type Vector } from "../data/vector.js";
-import type { Step } from "./kinds.js";
+import type { RowTransform } from "./kinds.js";
 
 interface PredictionColumns {
   readonly featuresCol: string;
@@ -22,7 +22,7 @@ export function regressorStep(
   columns: PredictionColumns,
   size: number,
   predict: (features: Vector, row: Row) => number,
-): Step {
+): RowTransform {
   return (row) => {
     row[columns.predictionCol] = predict(readVector(row, columns.featuresCol, size, columns.allowsMissing), row);
   };
@@ -32,7 +32,7 @@ export function classifierStep(
   columns: PredictionColumns,
   size: number,
   classify: (features: Vector, row: Row) => Classification,
-): Step {
+): RowTransform {
   return (row) => {
     const features = readVector(row, columns.featuresCol, size, columns.allowsMissing);
     const { rawPrediction, probability, prediction } = classify(features, row);

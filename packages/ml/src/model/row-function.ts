@@ -4,10 +4,10 @@ import type { RDD } from "volley";
 import { asRow, isMissing, type Row } from "../data/columns.js";
 import { withArgs } from "../tasks/kernel.js";
 import { inheritFeatures } from "./column-features.js";
-import { kindOf, leavesOf, type ModelData, type Step } from "./kinds.js";
+import { kindOf, leavesOf, type ModelData, type RowTransform } from "./kinds.js";
 
 /** The prepared steps of each model. They are kept apart from the data, so that closures capture only the data. */
-const preparedSteps = new WeakMap<ModelData, readonly Step[]>();
+const preparedSteps = new WeakMap<ModelData, readonly RowTransform[]>();
 
 export function isLocal(data: ModelData): boolean {
   return leavesOf(data).every((leaf) => kindOf(leaf).step !== undefined);
@@ -47,12 +47,12 @@ function isKept(row: Row | undefined): boolean {
  * skipped for rows whose input is absent or null. Predictions therefore need no label. `PipelineInput` does the same analysis
  * on types.
  */
-function prepareSteps(data: ModelData): Step[] {
+function prepareSteps(data: ModelData): RowTransform[] {
   const needed = new Set<string | undefined>();
   const labels = new Set<string>();
   const steps = leavesOf(data)
     .toReversed()
-    .map((leaf): Step => {
+    .map((leaf): RowTransform => {
       const step = kindOf(leaf).step!(leaf);
       const { inputCol, outputCol, featuresCol, labelCol, weightCol, validationIndicatorCol } = leaf;
       const inputs = leaf.inputCols ?? (inputCol === undefined ? [] : [inputCol]);

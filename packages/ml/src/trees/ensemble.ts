@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { type Vector, zeros } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
-import type { Step } from "../model/kinds.js";
+import type { RowTransform } from "../model/kinds.js";
 import { type Classification, classifierStep, regressorStep } from "../model/predictions.js";
 import { numbers, seed, supervisedColumns } from "../model/schemas.js";
 import type { Classifier, LearnerParams, Regressor } from "../model/types.js";
@@ -114,11 +114,11 @@ export function toEnsemble(
   return { trees, featureImportances: expand(dataset, normalize(totals)) };
 }
 
-export function treeRegressorStep(data: EnsembleData, predict: (features: Vector) => number): Step {
+export function treeRegressorStep(data: EnsembleData, predict: (features: Vector) => number): RowTransform {
   return regressorStep({ ...data, allowsMissing: true }, data.featureImportances.length, checked(data, predict));
 }
 
-export function treeClassifierStep(data: EnsembleData, classify: (features: Vector) => Classification): Step {
+export function treeClassifierStep(data: EnsembleData, classify: (features: Vector) => Classification): RowTransform {
   return classifierStep({ ...data, allowsMissing: true }, data.featureImportances.length, checked(data, classify));
 }
 

@@ -3,7 +3,7 @@
 import type { RDD } from "volley";
 import { MAX_CLASSES } from "../data/columns.js";
 import { sum } from "../data/vector.js";
-import type { Step } from "../model/kinds.js";
+import type { RowTransform } from "../model/kinds.js";
 import type { FitRun } from "../tasks/run.js";
 import { type EnsembleData, regressionCenter, type TreeSettings, toEnsemble, treeRegressorStep } from "./ensemble.js";
 import { growTrees } from "./grow-trees.js";
@@ -41,7 +41,7 @@ export async function fitForest(
   return { ...settings, ...toEnsemble(grown, dataset, binned, ({ importances }) => 1 / sum(importances.values())) };
 }
 
-export function forestRegressorStep(data: EnsembleData): Step {
+export function forestRegressorStep(data: EnsembleData): RowTransform {
   return treeRegressorStep(
     data,
     (features) => sum(data.trees.map((tree) => predictWithTree(tree, features)[0]!)) / data.trees.length,

@@ -3,7 +3,7 @@
 import { VolleyError } from "volley";
 import { FILE_NAME_ID, GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
-import { factsOf } from "../expression/facts.js";
+import { footprintOf } from "../expression/footprint.js";
 import { type Bound, template } from "../expression/node.js";
 import { columnNode, findColumn } from "../frame/columns.js";
 import type { Frame, FrameColumn, ScanFrame } from "../frame/node.js";
@@ -16,7 +16,7 @@ const ESCAPED = [...'% "#<>?[\\]^`{|}'];
 const scanToNamed = new WeakMap<ScanFrame, Frame>();
 
 export function readsFileName(values: readonly Bound[]): boolean {
-  return values.some((value) => factsOf(value).columns.has(FILE_NAME_ID));
+  return values.some((value) => footprintOf(value).columns.has(FILE_NAME_ID));
 }
 
 /** Returns the input of some expressions, with the file's name if they read it. The other columns keep their ids. */

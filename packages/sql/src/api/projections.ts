@@ -4,7 +4,7 @@ import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { exactCast } from "../execution/saved-columns.js";
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import { type Bound, call, type Expression, literal, template } from "../expression/node.js";
 import { LIST_COLUMN, mayDiffer, repeatedListsIn, replaceNode } from "../expression/repeated-lists.js";
 import type { Scope } from "../frame/columns.js";
@@ -63,7 +63,7 @@ export async function withBoundItems(
     const items = await bindItems(columns, rows, builder, prepare);
     return use(await withFileNameFor(valuesOf(items), rows, builder), items);
   };
-  if (list === undefined || value === undefined || !mayDiffer(factsOf(value))) return bindAndUse(input);
+  if (list === undefined || value === undefined || !mayDiffer(footprintOf(value))) return bindAndUse(input);
   const rows = project(input, [...itemsOf(input), { name: LIST_COLUMN, value }]);
   const stored: Expression = { kind: "name", name: LIST_COLUMN };
   const result = await bindAndUse(rows, (node) => replaceNode(node, list, stored));
@@ -85,7 +85,7 @@ export async function bindItems(
   // As in Spark, a name that the input lacks may be that of an earlier item. Its expression is repeated.
   const findEarlier = (name: string) => {
     const earlier = items.find((item) => sameName(item.name, name))?.value;
-    const canRepeat = earlier !== undefined && !hasTrait(factsOf(earlier), "random", "draw", "udf", "generator");
+    const canRepeat = earlier !== undefined && !hasTrait(footprintOf(earlier), "random", "draw", "udf", "generator");
     return canRepeat && matchingColumns(input.columns, name).length === 0 ? earlier : undefined;
   };
   const scope: Scope = { ...own, findEarlier, find: (name, side) => findEarlier(name) ?? own.find(name, side) };
@@ -149,7 +149,7 @@ export async function withWiderRows(
   }
   if (rows === input) return apply(input, bound);
   const wide = apply(rows, bound);
-  const isUsed = (id: string) => bound.some((node) => factsOf(node).columns.has(id.toLowerCase()));
+  const isUsed = (id: string) => bound.some((node) => footprintOf(node).columns.has(id.toLowerCase()));
   const needsMore = rows.columns.slice(input.columns.length).some(({ id }) => isUsed(id));
   const result = needsMore ? project(wide, itemsOf(wide).slice(0, input.columns.length)) : apply(input, bound);
   return { ...result, wider: () => wide };

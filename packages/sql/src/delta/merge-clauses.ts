@@ -9,9 +9,9 @@ import { is, tokenize } from "../spark/text/tokens.js";
 import type { Field, SqlType } from "../types/sql-type.js";
 import { assignedValue } from "./assignment.js";
 import {
+  type ChangeContext,
   conditionSql,
   type RowExpression,
-  type Scope,
   type Side,
   sideColumn,
   typesOf,
@@ -58,16 +58,16 @@ export const VISIBLE: Readonly<Record<MergeClause["when"], readonly Side["role"]
   notMatchedBySource: ["target"],
 };
 
-function scopeOf({ when }: Clause, scope: Scope): Scope {
+function scopeOf({ when }: Clause, scope: ChangeContext): ChangeContext {
   return { ...scope, sides: scope.sides.filter(({ role }) => VISIBLE[when].includes(role)) };
 }
 
-export async function testSql(condition: Clause["condition"], scope: Scope): Promise<string> {
+export async function testSql(condition: Clause["condition"], scope: ChangeContext): Promise<string> {
   return typeof condition === "object" ? conditionSql(condition, scope) : (condition ?? "TRUE");
 }
 
 /** Returns the value of CLAUSE. A condition is evaluated only for the rows that reach its clause. */
-export async function chosenClause(clauses: readonly Clause[], scope: Scope): Promise<string> {
+export async function chosenClause(clauses: readonly Clause[], scope: ChangeContext): Promise<string> {
   const matched: string[] = [];
   const unmatched: string[] = [];
   for (const [index, clause] of clauses.entries()) {
@@ -85,7 +85,7 @@ export async function applyClauses(
   clauses: readonly Clause[],
   rows: string,
   target: Side,
-  scope: Scope,
+  scope: ChangeContext,
   feed?: ChangeFeed,
 ): Promise<string> {
   const inserts = clauses.some(({ when }) => when === "notMatched");
@@ -137,7 +137,11 @@ function withChangeRows(
 }
 
 /** The values have the types of their columns. Otherwise a CASE would convert the old values of the other rows. */
-async function assignmentsOf({ when, effect }: Clause, target: Side, scope: Scope): Promise<Map<Field, string>> {
+async function assignmentsOf(
+  { when, effect }: Clause,
+  target: Side,
+  scope: ChangeContext,
+): Promise<Map<Field, string>> {
   if (effect instanceof Map) return effect;
   const matching = scope.evolvesSchema ? "evolving" : "name";
   const columnToValue = new Map<Field, string>();

@@ -4,10 +4,10 @@ import { quoteName } from "../base/sql-text.js";
 import { type ExpressionTree, findAll, isExpression } from "../logical/syntax-tree.js";
 import { type Field, integerBits, isFloat, isInteger, type SqlType } from "../types/sql-type.js";
 import {
+  type ChangeContext,
   printExpression,
   type RowExpression,
   resolveExpression,
-  type Scope,
   type Side,
   typesOf,
 } from "./row-expressions.js";
@@ -20,7 +20,7 @@ interface MergeKey {
   readonly matchesNull: boolean;
 }
 
-export async function mergeKeys(on: RowExpression, target: Side, scope: Scope): Promise<MergeKey[]> {
+export async function mergeKeys(on: RowExpression, target: Side, scope: ChangeContext): Promise<MergeKey[]> {
   const columnToKey = new Map<Field, MergeKey>();
   for (const term of termsOf(await resolveExpression(on, scope))) {
     const matchesNull = term.type === "COMPARE_NOT_DISTINCT_FROM";

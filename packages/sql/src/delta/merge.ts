@@ -49,9 +49,9 @@ import {
 } from "./merge-clauses.js";
 import { mergeKeys } from "./merge-keys.js";
 import {
+  type ChangeContext,
   type Qualifiers,
   type RowExpression,
-  type Scope,
   type Side,
   sideItems,
   targetSide,
@@ -92,7 +92,7 @@ export interface MergeJoin {
   readonly given: QueryNode;
   /** It includes the columns that the merge adds. */
   readonly target: Side;
-  readonly scope: Omit<Scope, "builder">;
+  readonly scope: Omit<ChangeContext, "builder">;
   readonly on: RowExpression | string;
   readonly clauses: readonly Clause[];
   /** The columns that equal those of `values` in every match, by which files are skipped. See `summarizeKeys`. */

@@ -6,11 +6,11 @@ import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { varies } from "../analysis/varying-expressions.js";
 import { quoteName, withoutQuotedParts } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
-import { hasTrait } from "../expression/facts.js";
-import { allFacts } from "../frame/node.js";
+import { hasTrait } from "../expression/footprint.js";
+import { wholeFootprint } from "../frame/node.js";
 import type { ScanNode } from "../logical/nodes.js";
 import { findAll, isExpression } from "../logical/syntax-tree.js";
-import { type Key, type Origin, substitute, traceKey } from "../logical/trace-key.js";
+import { type Key, type KeySource, substitute, traceKey } from "../logical/trace-key.js";
 import { unabridged } from "../sources/snapshot-table.js";
 import type { Action } from "../sources/table.js";
 import { tableSqlType } from "../types/delta-types.js";
@@ -20,16 +20,16 @@ import { rowColumn } from "./files-with-keys.js";
 /** The types whose equal values can be told apart, like 0 and -0, or a month and 30 days. */
 const INEXACT_TYPES = /\b(FLOAT|DOUBLE|INTERVAL|VARIANT|TIME WITH TIME ZONE)\b/;
 
-export interface QueryFacts extends RefreshRecord {
+export interface RefreshAnalysis extends RefreshRecord {
   /** Why the rows can change without a commit to an input. */
   readonly unversioned: string | undefined;
   readonly callsFunction: boolean;
 }
 
-/** A changed row of a dimension changes the keys of those rows of `facts` that have its value. See `rowColumn`. */
+/** A changed row of a dimension changes the keys of those rows of `factTables` that have its value. See `rowColumn`. */
 export interface DimensionJoin {
   readonly value: string;
-  readonly facts: readonly { readonly snapshot: DeltaSnapshot; readonly value: string; readonly key: string }[];
+  readonly factTables: readonly { readonly snapshot: DeltaSnapshot; readonly value: string; readonly key: string }[];
 }
 
 /** How the key reaches one input. */
@@ -48,7 +48,7 @@ export async function describeQuery(
   { analyzer, settings }: Action,
   query: BoundQuery,
   { partitionBy, revision }: { readonly partitionBy: readonly string[]; readonly revision: string | undefined },
-): Promise<QueryFacts> {
+): Promise<RefreshAnalysis> {
   const { tables } = query;
   const deltas = [...tables.values()].flatMap(({ delta }) => delta ?? []);
   const inputs = [...new Map(deltas.map((input) => [input.snapshot, input])).values()];
@@ -92,28 +92,28 @@ interface RowExpression {
 export async function traceInputs(action: Action, query: BoundQuery, by: { index: number; type: string } | undefined) {
   const { tables } = query;
   // Plans do not show the collation of a column, under which different strings are equal.
-  const hasCollation = hasTrait(allFacts(query.frame), "collation");
+  const hasCollation = hasTrait(wholeFootprint(query.frame), "collation");
   const snapshotOf = (scan: ScanNode) => tables.get(scan.table)?.delta?.snapshot as DeltaSnapshot;
   const bind = (scan: ScanNode, key: Key) => bindToRows(action, snapshotOf(scan), scan, key);
   const stored = (key: RowExpression) => (key.type === by?.type ? key.sql : `CAST(${key.sql} AS ${by?.type})`);
   /** Returns the obstacle, if there is one. */
-  const addPath = async (trace: InputTrace, scan: ScanNode, found: Key, origins: readonly Origin[] | undefined) => {
+  const addPath = async (trace: InputTrace, scan: ScanNode, found: Key, origins: readonly KeySource[] | undefined) => {
     const own = await bind(scan, found);
     if (typeof own === "string") return own;
     if (origins === undefined) {
       trace.keys.add(stored(own));
       return undefined;
     }
-    const facts = [];
+    const factTables = [];
     for (const origin of origins) {
       const key = await bind(origin.scan, origin.key);
       const value = await bind(origin.scan, origin.value);
       if (typeof key === "string") return key;
       if (typeof value === "string") return value;
       if (value.type !== own.type) return "a join of values of different types";
-      facts.push({ snapshot: snapshotOf(origin.scan), key: stored(key), value: value.sql });
+      factTables.push({ snapshot: snapshotOf(origin.scan), key: stored(key), value: value.sql });
     }
-    trace.joins.push({ value: own.sql, facts });
+    trace.joins.push({ value: own.sql, factTables });
     return undefined;
   };
   const snapshotToTrace = new Map<DeltaSnapshot, InputTrace>();

@@ -74,7 +74,7 @@ export async function storeChangedKeys(action: Action, inputs: readonly ChangedI
       const stored = await storeKeys(action, [{ rows, keys: [join.value] }]);
       if (stored.estimatedRows === 0) continue;
       const values = tableNode(action, async () => stored);
-      for (const { snapshot, value, key } of join.facts) {
+      for (const { snapshot, value, key } of join.factTables) {
         const files = await filesToRead(action, snapshot, values, [value]);
         parts.push({ rows: await rowsWithKeys(action, { ...snapshot, files }, values, [value]), keys: [key] });
       }

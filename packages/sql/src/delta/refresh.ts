@@ -27,7 +27,7 @@ import type { Action } from "../sources/table.js";
 import { deltaFieldsOf, tableSqlType } from "../types/delta-types.js";
 import { tableNode } from "./changes.js";
 import { rowColumn } from "./files-with-keys.js";
-import { describeQuery, type InputTrace, type QueryFacts, traceInputs } from "./refresh-analysis.js";
+import { describeQuery, type InputTrace, type RefreshAnalysis, traceInputs } from "./refresh-analysis.js";
 import {
   type ChangedInput,
   filesToRead,
@@ -82,7 +82,7 @@ interface Refresh {
   readonly target: DeltaTarget;
   readonly node: QueryNode;
   readonly query: BoundQuery;
-  readonly facts: QueryFacts;
+  readonly analysis: RefreshAnalysis;
   /** The position of `by` among the columns. */
   readonly index: number | undefined;
 }
@@ -111,7 +111,7 @@ export async function refreshTable(
     throw new VolleyError("INVALID_ARGUMENT", `refresh: by "${by}" is not a column. The query has ${names.join(", ")}`);
   if ((await readsOfTable(path, query.listings())).length > 0)
     throw new VolleyError("INVALID_ARGUMENT", `refresh: the query reads ${path} itself. Refresh another table from it`);
-  const refresh = { action, target, node, query, index, facts: await describeQuery(action, query, settings) };
+  const refresh = { action, target, node, query, index, analysis: await describeQuery(action, query, settings) };
   const outcome = full ? ({ reason: "requested" } as const) : await refreshChanges(refresh);
   if ("mode" in outcome) return outcome;
 
@@ -121,7 +121,7 @@ export async function refreshTable(
   }
   const saved = query.withBigintSums();
   const summary = { mode: "full", ...(outcome.reason && { reason: outcome.reason }) } as const;
-  const plan = await planRefresh(target, { fields: deltaFieldsOf(saved.columns) }, refresh.facts, summary);
+  const plan = await planRefresh(target, { fields: deltaFieldsOf(saved.columns) }, refresh.analysis, summary);
   if (by === undefined || index === undefined) return { ...(await writeQuery(saved, plan)), ...summary };
   const isPartitioned = settings.partitionBy.some((name) => isSameName(name, by));
   return { ...(await writeQuery(isPartitioned ? saved : saved.orderedBy(index), withSmallFiles(plan))), ...summary };
@@ -133,7 +133,7 @@ function withSmallFiles(plan: DeltaPlan): DeltaPlan {
 }
 
 async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild> {
-  const { action, target, query, facts, index } = refresh;
+  const { action, target, query, analysis, index } = refresh;
   const { state, table } = target;
   if (state === undefined) return { reason: "created" };
   if (!wasRefreshed(state))
@@ -142,9 +142,9 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
       `the Delta table ${table.path} exists, and no refresh has written it. To replace its rows, pass full: true`,
       { details: { path: table.path } },
     );
-  if (facts.definition === undefined) return { reason: "unversioned", problem: facts.unversioned as string };
+  if (analysis.definition === undefined) return { reason: "unversioned", problem: analysis.unversioned as string };
   if (!hasCurrentFormat(state)) return { reason: "upgraded" };
-  if (!hasDefinition(state, facts.definition)) return { reason: "definition" };
+  if (!hasDefinition(state, analysis.definition)) return { reason: "definition" };
 
   const changed: ChangedInput[] = [];
   const snapshotToChange = new Map<DeltaSnapshot, InputChange>();
@@ -153,7 +153,7 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
   try {
     if (await isModified(target, state))
       return { reason: "modified", problem: "another writer has changed its rows or its schema" };
-    for (const [at, input] of facts.inputs.entries()) {
+    for (const [at, input] of analysis.inputs.entries()) {
       const change = await changeOfInput(state, input, at);
       if (change === undefined)
         return {
@@ -175,8 +175,8 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
       const changes = await change.open();
       if (changes.length === 0) continue;
       const removed = changes.flatMap((each) => (each.sign < 0 ? unpackFiles(each.snapshot.files) : []));
-      // A dimension is often overwritten as a whole, and is still cheap to compare beside its facts.
-      const isCostly = !facts.callsFunction && isMostOf([...traces.keys()], removed);
+      // A dimension is often overwritten as a whole, and is still cheap to compare beside its fact table.
+      const isCostly = !analysis.callsFunction && isMostOf([...traces.keys()], removed);
       if (trace.obstacle === undefined) {
         if (isCostly) return { reason: undefined };
         changed.push({ trace, changes });
@@ -193,7 +193,7 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
 }
 
 async function refreshKeys(
-  { action, target, node, facts, index }: Refresh,
+  { action, target, node, analysis, index }: Refresh,
   changed: readonly ChangedInput[],
   traces: ReadonlyMap<DeltaSnapshot, InputTrace>,
 ): Promise<RefreshResult | Rebuild> {
@@ -201,10 +201,12 @@ async function refreshKeys(
   const stored = by && changed.length > 0 ? await storeChangedKeys(action, changed, tableSqlType(by.type)) : undefined;
   if (by === undefined || stored === undefined) {
     const summary = { mode: "unchanged" } as const;
-    return { ...(await commitDelta(await planRefresh(target, "keep", facts, summary))), ...summary };
+    return { ...(await commitDelta(await planRefresh(target, "keep", analysis, summary))), ...summary };
   }
   const summary = { mode: "incremental", keys: stored.estimatedRows } as const;
-  const plan = withSmallFiles(await planRefresh(target, "rewrite", facts, { ...summary, keys: String(summary.keys) }));
+  const plan = withSmallFiles(
+    await planRefresh(target, "rewrite", analysis, { ...summary, keys: String(summary.keys) }),
+  );
   const snapshot = plannedSnapshot(plan);
   const keys = tableNode(action, async () => stored);
   const candidates = await filesToRead(action, snapshot, keys, [rowColumn(by.name)]);
@@ -217,7 +219,7 @@ async function refreshKeys(
     restricted.set(input, await rowsWithKeys(action, { ...input, files }, keys, [...trace.keys]));
   }
   // JavaScript functions may cost much more than reading and writing.
-  if (!facts.callsFunction && readsMost && isMostOf([snapshot], candidates)) return { reason: undefined };
+  if (!analysis.callsFunction && readsMost && isMostOf([snapshot], candidates)) return { reason: undefined };
   const commit = await replaceKeys({ action, plan, snapshot }, { by, keys, candidates }, node, restricted);
   return { ...commit, ...summary };
 }

@@ -11,7 +11,7 @@ import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { hasQualifier } from "../execution/named-tables.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { isSameName } from "../execution/saved-columns.js";
-import { factsOf, hasTrait, NO_FACTS } from "../expression/facts.js";
+import { footprintOf, hasTrait, NO_FOOTPRINT } from "../expression/footprint.js";
 import type { Expression } from "../expression/node.js";
 import { rowOfNulls } from "../expression/resolve.js";
 import type { Scope as Names } from "../frame/columns.js";
@@ -50,7 +50,7 @@ export interface Side {
   readonly columns: readonly Field[];
 }
 
-export interface Scope {
+export interface ChangeContext {
   readonly builder: QueryBuilder;
   readonly sides: readonly Side[];
   /** The current time, which all queries of one change must agree on. */
@@ -77,12 +77,12 @@ export function sideItems({ role, columns }: Side): string {
 }
 
 /** Returns the SQL of a value. Throws SQL_UNSUPPORTED if it depends on other rows. */
-export async function valueSql(value: RowExpression, scope: Scope): Promise<string> {
+export async function valueSql(value: RowExpression, scope: ChangeContext): Promise<string> {
   return printExpression(await resolveExpression(value, scope), scope);
 }
 
 /** Like `valueSql`. A condition is evaluated more than once, so it must always have the same result. */
-export async function conditionSql(condition: RowExpression, scope: Scope): Promise<string> {
+export async function conditionSql(condition: RowExpression, scope: ChangeContext): Promise<string> {
   const tree = await resolveExpression(condition, scope);
   const { volatile } = scope.builder.action.analyzer.functions;
   for (const node of findAll(tree, isExpression)) {
@@ -96,21 +96,21 @@ export async function conditionSql(condition: RowExpression, scope: Scope): Prom
   throw new VolleyError("SQL_ANALYSIS", `a condition must be true or false, but it has the type ${type?.sql}`);
 }
 
-export async function typesOf(values: readonly string[], { builder, sides }: Scope): Promise<SqlType[]> {
+export async function typesOf(values: readonly string[], { builder, sides }: ChangeContext): Promise<SqlType[]> {
   if (values.length === 0) return [];
   const items = values.map((sql, index) => `${sql} AS ${GENERATED_PREFIX}value${index}`);
   const frame = await builder.text([{ name: "nulls", frame: nullsOf(sides) }], `SELECT ${items.join(", ")} FROM nulls`);
   return (await builder.describe(frame)).map(({ type }) => type);
 }
 
-export async function printExpression(tree: ExpressionTree, { builder }: Scope): Promise<string> {
+export async function printExpression(tree: ExpressionTree, { builder }: ChangeContext): Promise<string> {
   const [sql = ""] = await builder.action.analyzer.print([selectTree(tree)]);
   return `(${sql.slice("SELECT ".length)})`;
 }
 
 export async function resolveExpression(
   expression: RowExpression,
-  { builder, sides, nowMs }: Scope,
+  { builder, sides, nowMs }: ChangeContext,
 ): Promise<ExpressionTree> {
   const { analyzer } = builder.action;
   const names = sides.flatMap(({ columns }) => columns.map(({ name }) => name));
@@ -119,8 +119,8 @@ export async function resolveExpression(
   const scope = namesOf(frame, sides);
   await expression.check?.(scope, builder);
   const value = await builder.bind(expression.expression, scope);
-  if (hasTrait(factsOf(value), "subquery")) throw notPerRow("a subquery");
-  if (hasTrait(factsOf(value), "window", "star", "generator", "aggregate"))
+  if (hasTrait(footprintOf(value), "subquery")) throw notPerRow("a subquery");
+  if (hasTrait(footprintOf(value), "window", "star", "generator", "aggregate"))
     throw notPerRow("an aggregate, a window function, a generator or *");
   // This checks the expression, and decides the types of its Dates.
   await builder.describe(project(frame, [{ name: `${GENERATED_PREFIX}value`, value }]));
@@ -172,7 +172,7 @@ function nullsOf(sides: readonly Side[]): Frame {
     columns.map(({ name, type }) => ({ name: `${role}.${name}`, type })),
   );
   const all = [...fields, { name: `${GENERATED_PREFIX}row`, type: scalarType("BOOLEAN") }];
-  return { kind: "text", inputs: [], sql: rowOfNulls(all), facts: NO_FACTS, columns: withIds(all) };
+  return { kind: "text", inputs: [], sql: rowOfNulls(all), footprint: NO_FOOTPRINT, columns: withIds(all) };
 }
 
 function namesOf(frame: Frame, sides: readonly Side[]): Names {

@@ -6,7 +6,14 @@ import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { type Change, FILE, filesNode, findFiles, numberedFiles, queryNode, ROWS, rewrite } from "./changes.js";
 import { applyClauses, changeFeedOf, MATCHED, type MergeClause } from "./merge-clauses.js";
-import { conditionSql, type Qualifiers, type Scope, sideColumn, sideItems, targetSide } from "./row-expressions.js";
+import {
+  type ChangeContext,
+  conditionSql,
+  type Qualifiers,
+  sideColumn,
+  sideItems,
+  targetSide,
+} from "./row-expressions.js";
 
 const APPLIES = "_volley_applies";
 
@@ -51,7 +58,7 @@ function withSubqueries(
   { action, snapshot }: Change,
   stored: QueryNode,
   { condition, effect }: MergeClause,
-  scope: Omit<Scope, "builder">,
+  scope: Omit<ChangeContext, "builder">,
   alias = ROWS,
 ): { rows: QueryNode; effect: MergeClause["effect"] } {
   if (typeof effect === "string" || effect.every(([, { query }]) => query === undefined))

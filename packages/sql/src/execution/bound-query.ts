@@ -6,11 +6,11 @@ import { findExistingTable } from "volley/formats";
 import { declareListings, type InputListing, isConditionError } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { hasTrait } from "../expression/facts.js";
+import { hasTrait } from "../expression/footprint.js";
 import { literal, template } from "../expression/node.js";
 import { itemsOf, requireDistinctNames } from "../frame/columns.js";
 import { project, visible } from "../frame/merge.js";
-import { allFacts, type Frame } from "../frame/node.js";
+import { type Frame, wholeFootprint } from "../frame/node.js";
 import { mayVary } from "../frame/share.js";
 import { type LogicalPlan, namesOf } from "../logical/nodes.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
@@ -215,7 +215,7 @@ export class BoundQuery {
 
   /** Several threads do not keep the order of the rows that they write to partition directories. */
   reasonToKeepOrder(): string | undefined {
-    return hasTrait(allFacts(this.frame), "sort") ? "it writes sorted rows to partition directories" : undefined;
+    return hasTrait(wholeFootprint(this.frame), "sort") ? "it writes sorted rows to partition directories" : undefined;
   }
 
   /** Whether the query may have other rows when it runs again. */

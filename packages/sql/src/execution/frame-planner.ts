@@ -1,7 +1,7 @@
 import { optimize } from "../analysis/optimize.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { hasTrait } from "../expression/facts.js";
-import { allFacts, type Frame, framesIn, type ScanFrame } from "../frame/node.js";
+import { hasTrait } from "../expression/footprint.js";
+import { type Frame, framesIn, type ScanFrame, wholeFootprint } from "../frame/node.js";
 import { type OrderContext, rowsOf, withStableOrder } from "../frame/order.js";
 import { namedScan } from "../frame/print.js";
 import { NameGenerator } from "../logical/builder.js";
@@ -131,12 +131,12 @@ export class FramePlanner {
     const writeScan = tableNames && ((scan: ScanFrame) => namedScan(tableNames.get(scan.table) as string, scan));
     const sql = await this.#builder.printer.print(frame, writeScan);
     const isFollowed = this.#followed.has(frame);
-    if (!isFollowed && !hasTrait(allFacts(frame), "ordered")) return sql;
+    if (!isFollowed && !hasTrait(wholeFootprint(frame), "ordered")) return sql;
     return withStableOrder(sql, await this.#orderContext(frame, tableNames), isFollowed);
   }
 
   #optimize(frame: Frame, sql: string): Promise<LogicalPlan> {
-    const facts = allFacts(frame);
+    const footprint = wholeFootprint(frame);
     const columnsOfTable = (id: number) => namesOf(this.#builder.tables.get(id)!.columns);
     const query = {
       sql,
@@ -147,8 +147,8 @@ export class FramePlanner {
     };
     return optimize(this.#builder.action.analyzer, {
       ...query,
-      callsFunctions: hasTrait(facts, "udf", "draw"),
-      draws: hasTrait(facts, "draw"),
+      callsFunctions: hasTrait(footprint, "udf", "draw"),
+      draws: hasTrait(footprint, "draw"),
     });
   }
 }

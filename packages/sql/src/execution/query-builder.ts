@@ -8,11 +8,11 @@ import { checkQuery } from "../analysis/check-query.js";
 import { withCollations } from "../analysis/collations.js";
 import { GENERATED_PREFIX, ROW_POSITION } from "../base/sql-text.js";
 import { bind } from "../expression/bind.js";
-import { type Facts, factsOf, factsOfText, hasTrait } from "../expression/facts.js";
+import { type Footprint, footprintOf, footprintOfText, hasTrait } from "../expression/footprint.js";
 import type { Bound, Expression } from "../expression/node.js";
 import { keyOf, memoryOf } from "../expression/session-memory.js";
 import { type Scope, visibleColumns, withIds } from "../frame/columns.js";
-import { allFacts, type Frame, type FrameColumn, type NamedFrame, type ScanFrame } from "../frame/node.js";
+import { type Frame, type FrameColumn, type NamedFrame, type ScanFrame, wholeFootprint } from "../frame/node.js";
 import { namedScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
 import { mayVary } from "../frame/share.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
@@ -128,7 +128,7 @@ export class QueryBuilder {
   async #share(frame: Frame, isPlannedApart: boolean): Promise<Frame> {
     const { columns } = frame;
     // Each plan reads the clock once.
-    const readsClockTwice = isPlannedApart && hasTrait(allFacts(frame), "clock");
+    const readsClockTwice = isPlannedApart && hasTrait(wholeFootprint(frame), "clock");
     if (!readsClockTwice && !(await mayVary(frame, this))) return frame;
     if (!isPlannedApart || this.action.isDryRun)
       return { kind: "shared", input: frame, name: `${GENERATED_PREFIX}shared_${this.#sharedCount++}_`, columns };
@@ -140,13 +140,13 @@ export class QueryBuilder {
 
   async bind(expression: Expression, scope: Scope): Promise<Bound> {
     const bound = await bind(expression, scope, this);
-    await this.addDraws(factsOf(bound));
+    await this.addDraws(footprintOf(bound));
     return bound;
   }
 
-  /** Adds the function that `rand(seed)` calls, if the facts need it. */
-  async addDraws(facts: Facts): Promise<void> {
-    if (hasTrait(facts, "draw")) await this.function(ROW_POSITIONS, "rand");
+  /** Adds the function that `rand(seed)` calls, if the footprint needs it. */
+  async addDraws(footprint: Footprint): Promise<void> {
+    if (hasTrait(footprint, "draw")) await this.function(ROW_POSITIONS, "rand");
   }
 
   /** Returns the SQL of an expression over the inputs of a scope. */
@@ -198,23 +198,23 @@ export class QueryBuilder {
     const { analyzer } = this.action;
     const { tree, isSpark } = parsed ?? { tree: await analyzer.parse(sql), isSpark: false };
     this.#checkText(tree);
-    const facts = factsOfText(tree, analyzer.functions, isSpark);
-    await this.addDraws(facts);
-    const frame = { kind: "text", inputs, sql, facts, columns: [] } as const;
+    const footprint = footprintOfText(tree, analyzer.functions, isSpark);
+    await this.addDraws(footprint);
+    const frame = { kind: "text", inputs, sql, footprint, columns: [] } as const;
     return { ...frame, columns: withIds(await this.describe(frame)) };
   }
 
   /** Returns the columns of such a query, which was printed from `tree`, or undefined if it does not bind. */
   describeIfValid(inputs: readonly NamedFrame[], sql: string, tree: QueryTree): Promise<Field[] | undefined> {
-    const facts = factsOfText(tree, this.action.analyzer.functions, true);
-    return ifValid(() => this.fields({ kind: "text", inputs, sql, facts, columns: [] }));
+    const footprint = footprintOfText(tree, this.action.analyzer.functions, true);
+    return ifValid(() => this.fields({ kind: "text", inputs, sql, footprint, columns: [] }));
   }
 
   /** Returns the columns of a table that stores the result of a frame. `fields` is the result of `columnsOf`. */
   async tableColumns(frame: Frame, fields: readonly Field[]): Promise<readonly TableColumn[]> {
     const hasOnlySums = this.hasOnlySums(frame);
     const columns = fields.map((field) => ({ ...field, hasOnlySums }));
-    if (!hasTrait(allFacts(frame), "collation")) return columns;
+    if (!hasTrait(wholeFootprint(frame), "collation")) return columns;
     const sql = await this.#printer.print(frame);
     return withCollations(this.action.analyzer, { sql, parameters: this.parameters.valuesOf(frame), columns });
   }
@@ -227,7 +227,7 @@ export class QueryBuilder {
     const types = [...columns, ...this.parameters.all].map(({ type }) => type.sql);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
     const isHuge = (name: string) => /\bu?(hugeint|int128)\b/i.test(name);
-    return !hasTrait(allFacts(frame), "hugeint") && ![...types, ...named].some(isHuge);
+    return !hasTrait(wholeFootprint(frame), "hugeint") && ![...types, ...named].some(isHuge);
   }
 
   /** Whether a map may come from a table, a parameter or a function. Only those of Spark's functions are sorted by key. */
@@ -277,7 +277,7 @@ export class QueryBuilder {
   async #stableText(frame: Frame, numberOf: (table: Table) => number) {
     const sql = await this.#printer.print(frame, (scan) => namedScan(`input${numberOf(this.tableOf(scan))}`, scan));
     const parameters = this.parameters.of(frame).map(({ type, value }) => [type.sql, value]);
-    if (!hasTrait(allFacts(frame), "udf")) return { sql, parameters };
+    if (!hasTrait(wholeFootprint(frame), "udf")) return { sql, parameters };
     // The name of a function depends on how many the process has defined, and a column may be named after its call.
     const macros = Array.from(this.#definitions, ({ macro }) => macro);
     const numbered = (name: string) =>
@@ -323,7 +323,7 @@ export class QueryBuilder {
   async columnsOf(frame: Frame): Promise<Field[]> {
     const fields = await this.describe(frame);
     await this.parameters.checkInstants(frame, this.#printer, this.#tables.values());
-    this.#variesBetweenRuns ||= hasTrait(allFacts(frame), "clock", "random");
+    this.#variesBetweenRuns ||= hasTrait(wholeFootprint(frame), "clock", "random");
     return fields.map((field, index) => ({ ...field, declared: frame.columns[index]?.declared }));
   }
 

@@ -5,9 +5,9 @@ import { checkParameters } from "../analysis/check-parameters.js";
 import { instantParameters, withInstants, withoutInstants } from "../analysis/instant-parameters.js";
 import { refuseIgnoredZone, refuseInstantsAsText } from "../analysis/zone-casts.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
-import { hasTrait } from "../expression/facts.js";
+import { hasTrait } from "../expression/footprint.js";
 import type { ParameterNode } from "../expression/node.js";
-import { allFacts, type Frame } from "../frame/node.js";
+import { type Frame, wholeFootprint } from "../frame/node.js";
 import { nullScan, type Printer } from "../frame/print.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
 import type { Action, Table } from "../sources/table.js";
@@ -60,7 +60,7 @@ export class QueryParameters {
   }
 
   of(frame: Frame): QueryParameter[] {
-    return [...allFacts(frame).parameters].flatMap((name) => this.named(name) ?? []);
+    return [...wholeFootprint(frame).parameters].flatMap((name) => this.named(name) ?? []);
   }
 
   valuesOf(frame: Frame): Parameters {
@@ -70,7 +70,7 @@ export class QueryParameters {
   /** Returns a function that hides the values in the plan of a query. */
   hider(frame: Frame): (plan: string) => string {
     const values = this.all.map(({ value }) => value);
-    return constantsHider(allFacts(frame).strings, values);
+    return constantsHider(wholeFootprint(frame).strings, values);
   }
 
   /** @throws SQL_ANALYSIS if the user's SQL uses a value in a way that has no effect */
@@ -105,11 +105,11 @@ export class QueryParameters {
     const isUtc = settings.timeZone === "UTC";
     const hasInstants = ({ columns }: Table) => columns.some(({ type }) => containsType(type, isZoned));
     // Outside SQL text, the operators check the types of their operands.
-    const facts = allFacts(frame);
-    if (!hasTrait(facts, "text") || (isUtc && ![...tables].some(hasInstants))) return;
+    const footprint = wholeFootprint(frame);
+    if (!hasTrait(footprint, "text") || (isUtc && ![...tables].some(hasInstants))) return;
     const constants = await constantsOf(analyzer, this.valuesOf(frame));
     const plan = await boundPlan(analyzer, await printer.print(frame, nullScan), constants);
     refuseInstantsAsText(plan);
-    if (!isUtc && hasTrait(facts, "subquery")) refuseIgnoredZone(plan);
+    if (!isUtc && hasTrait(footprint, "subquery")) refuseIgnoredZone(plan);
   }
 }

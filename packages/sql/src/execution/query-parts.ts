@@ -17,10 +17,10 @@ import type { Field } from "../types/sql-type.js";
 import type { QueryBuilder } from "./query-builder.js";
 
 /** The common tables of one WITH clause, or the rows that a correlated subquery can refer to. */
-type Scope = { readonly commonTables: readonly CommonTableTree[] } | { readonly rows: TableTree };
+type Enclosure = { readonly commonTables: readonly CommonTableTree[] } | { readonly rows: TableTree };
 
 /** What a query can read, from the outermost scope. */
-type Scopes = readonly Scope[];
+type Scopes = readonly Enclosure[];
 
 /** Returns the columns of a part, or undefined if it does not bind on its own, as a recursive one does not. */
 export type DescribePart = (part: QueryTree, scopes: Scopes) => Promise<Field[] | undefined>;
@@ -37,7 +37,7 @@ export function partDescriber(
     const text = `SELECT ${PART}.* FROM outer_rows CROSS JOIN (SELECT 1) AS ${PART}`;
     const wrapper = (await builder.action.analyzer.parse(text)) as SelectTree;
     const join = wrapper.from_table as JoinTree;
-    const wrap = (node: QueryTree, scope: Scope): QueryTree => {
+    const wrap = (node: QueryTree, scope: Enclosure): QueryTree => {
       const right = { ...join.right, subquery: { ...join.right.subquery, node } };
       if ("commonTables" in scope) return { ...wrapper, cte_map: { map: scope.commonTables }, from_table: right };
       const lateral: JoinTree = { ...join, left: scope.rows, right };

@@ -5,7 +5,7 @@ import { isValidDate, type ValueType } from "volley/schema";
 import { checkParameters } from "../analysis/check-parameters.js";
 import { checkQuery } from "../analysis/check-query.js";
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
-import { factsOfText } from "../expression/facts.js";
+import { footprintOfText } from "../expression/footprint.js";
 import { checkRepeatedLists, withProjectedLists } from "../expression/repeated-lists.js";
 import { withUserFunctions } from "../expression/user-calls.js";
 import { itemsOf } from "../frame/columns.js";
@@ -119,7 +119,7 @@ export async function resolveTree(
   if (isSpark) {
     bound = withProjectedLists(bound, analyzer.functions);
     checkRepeatedLists(bound, analyzer.functions);
-    await builder.addDraws(factsOfText(bound, analyzer.functions, true));
+    await builder.addDraws(footprintOfText(bound, analyzer.functions, true));
     const queryToScopes = new Map(Array.from(queriesIn(bound), ({ query, scopes }) => [query, scopes]));
     const namesOf = async (part: QueryTree, select: SelectTree) =>
       (await describePart(part, queryToScopes.get(select) ?? []))?.map(({ name }) => name);

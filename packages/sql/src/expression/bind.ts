@@ -2,7 +2,7 @@
 
 import { NESTING_MAX, nestedTooDeeply } from "../base/limits.js";
 import type { Binder, Names } from "./binder.js";
-import { factsOf } from "./facts.js";
+import { footprintOf } from "./footprint.js";
 import { bindText } from "./fragment.js";
 import {
   type Bound,
@@ -36,7 +36,7 @@ export async function bind(node: Expression, scope: Names, builder: Binder, dept
     case "call":
     case "window": {
       const bound = { ...node, operands: await bindAll(node.operands) };
-      if (node.name === "repeated_list") checkRepeatedList(factsOf(bound));
+      if (node.name === "repeated_list") checkRepeatedList(footprintOf(bound));
       return bound;
     }
     case "template":

@@ -15,7 +15,7 @@ import {
 import { withSparkClauses } from "../spark/text/clauses.js";
 import { printSparkQuery } from "../spark/text/typed-calls.js";
 import type { Binder, Names } from "./binder.js";
-import { factsOfText, NO_FACTS, withTraits } from "./facts.js";
+import { footprintOfText, NO_FOOTPRINT, withTraits } from "./footprint.js";
 import { type Bound, type Expression, type Interpolated, interpolate, type TextNode, template } from "./node.js";
 import { checkRepeatedLists } from "./repeated-lists.js";
 import { withUserFunctions } from "./user-calls.js";
@@ -43,7 +43,7 @@ export async function bindText(
   const text = `SELECT (${interpolate(parts, markers)}\n) AS ${ALIAS}`;
   const written = await parseExpression(node, text, analyzer);
   const verbatim = { parts: [...parts.slice(0, -1), `${parts.at(-1)}\n`], operands };
-  if (written === undefined) return { kind: "fragment", ...verbatim, facts: UNKNOWN_FACTS };
+  if (written === undefined) return { kind: "fragment", ...verbatim, footprint: UNKNOWN_FACTS };
 
   // A subquery may have columns of its own.
   const readsEarlier = !findAll(written, isExpression).some((part) => part.class === "SUBQUERY");
@@ -55,14 +55,14 @@ export async function bindText(
   };
   const item = await withUserFunctions(withColumns(written, { findPath }), functions, builder);
   // The parameters of the tree are only markers.
-  const facts = { ...factsOfText(item, analyzer.functions, node.isSpark), parameters: NO_FACTS.parameters };
+  const footprint = { ...footprintOfText(item, analyzer.functions, node.isSpark), parameters: NO_FOOTPRINT.parameters };
   if (!node.isSpark) {
-    if (item === written) return { kind: "fragment", ...verbatim, facts };
+    if (item === written) return { kind: "fragment", ...verbatim, footprint };
     const [sql = ""] = await analyzer.print([selectTree(item)]);
-    return { kind: "fragment", ...atMarkers(sql, operands), facts };
+    return { kind: "fragment", ...atMarkers(sql, operands), footprint };
   }
   const sql = await printSparkQuery(await withSparkClauses(selectTree(item), analyzer.functions), analyzer);
-  const fragment = { kind: "fragment", ...atMarkers(sql, operands.map(inBrackets)), facts } as const;
+  const fragment = { kind: "fragment", ...atMarkers(sql, operands.map(inBrackets)), footprint } as const;
   checkRepeatedLists(item, builder.action.analyzer.functions);
   return fragment;
 }

@@ -1,13 +1,13 @@
 /**
  * An expression is a tree. A `Column` holds an `Expression`, which names columns and has JavaScript values. When an action
- * runs, bind.ts turns it into a `Bound` one, whose facts are known, and resolve.ts writes the SQL of that.
+ * runs, bind.ts turns it into a `Bound` one, whose footprint is known, and resolve.ts writes the SQL of that.
  */
 
 import { quoteString } from "../base/sql-text.js";
 import type { Trait } from "../base/traits.js";
 import type { RegisteredFunction } from "../sources/table.js";
 import type { OperationName } from "../spark/function-table.js";
-import type { Facts } from "./facts.js";
+import type { Footprint } from "./footprint.js";
 
 /** A tree whose leaves have not been looked up yet. */
 export type Expression =
@@ -123,10 +123,10 @@ export interface TextNode {
   readonly read: (isRegistered: (name: string) => boolean) => Interpolated<Expression>;
 }
 
-/** SQL that the user wrote, with the facts that DuckDB's parser has shown. It may have placeholders. */
+/** SQL that the user wrote, with the footprint that DuckDB's parser has shown. It may have placeholders. */
 export interface FragmentNode extends Interpolated<Bound> {
   readonly kind: "fragment";
-  readonly facts: Facts;
+  readonly footprint: Footprint;
 }
 
 export function call<Child>(name: OperationName, ...operands: Child[]): CallNode<Child> {

@@ -17,7 +17,7 @@ import {
 } from "../logical/syntax-tree.js";
 import { isJoin, STAR } from "../spark/text/clauses.js";
 import { operationIn } from "../spark/text/placeholders.js";
-import { type Facts, factsOfText, hasTrait } from "./facts.js";
+import { type Footprint, footprintOfText, hasTrait } from "./footprint.js";
 import type { Expression } from "./node.js";
 
 /** The column of the input that holds a list which may differ. */
@@ -43,8 +43,8 @@ export function replaceNode(node: Expression, old: Expression | undefined, repla
 }
 
 /** Whether a list could differ the second time. Only the user knows whether a JavaScript function is random. */
-export function mayDiffer(facts: Facts): boolean {
-  return hasTrait(facts, "udf", "random", "draw");
+export function mayDiffer(footprint: Footprint): boolean {
+  return hasTrait(footprint, "udf", "random", "draw");
 }
 
 /**
@@ -52,8 +52,8 @@ export function mayDiffer(facts: Facts): boolean {
  *
  * @throws SQL_UNSUPPORTED
  */
-export function checkRepeatedList(facts: Facts): void {
-  if (!mayDiffer(facts)) return;
+export function checkRepeatedList(footprint: Footprint): void {
+  if (!mayDiffer(footprint)) return;
   throw new VolleyError(
     "SQL_UNSUPPORTED",
     "posexplode cannot take a random list, or one from a JavaScript function, in this place. Make it a column first",
@@ -62,7 +62,7 @@ export function checkRepeatedList(facts: Facts): void {
 
 /** Checks each such list in the syntax tree of Spark's SQL. */
 export function checkRepeatedLists(tree: object, functions: FunctionCatalog): void {
-  checkRepeatedList(factsOfText(findAll(tree, isExpression).filter(isRepeatedList), functions, true));
+  checkRepeatedList(footprintOfText(findAll(tree, isExpression).filter(isRepeatedList), functions, true));
 }
 
 const isRepeatedList = (node: ExpressionTree) => operationIn(node) === "repeated_list";
@@ -78,9 +78,9 @@ export function withProjectedLists(tree: QueryTree, functions: FunctionCatalog):
     const { select_list: items, from_table: from, where_clause } = select;
     const at = items.findIndex((item) => findAll(item, isExpression).some(isRepeatedList));
     const list = findAll(items[at], isExpression).find(isRepeatedList)?.arguments?.[1]?.expression;
-    if (list === undefined || !mayDiffer(factsOfText(list, functions, true))) return select;
-    const facts = factsOfText(items, functions, true);
-    const isGrouped = select.group_expressions.length > 0 || groupsByAll(select) || hasTrait(facts, "aggregate");
+    if (list === undefined || !mayDiffer(footprintOfText(list, functions, true))) return select;
+    const footprint = footprintOfText(items, functions, true);
+    const isGrouped = select.group_expressions.length > 0 || groupsByAll(select) || hasTrait(footprint, "aggregate");
     if (isGrouped || isJoin(from) || items[at]?.function_name !== "unnest") return select;
 
     const shape = shapeOf(list);

@@ -9,7 +9,7 @@ import { OPERATIONS, writeCall } from "../spark/function-table.js";
 import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../spark/operand.js";
 import type { QueryParameter } from "../types/parameters.js";
 import { childType, type Field, listType, mapType, type SqlType, structType } from "../types/sql-type.js";
-import { combineFacts, type Facts, factsOf, hasTrait } from "./facts.js";
+import { combineFootprints, type Footprint, footprintOf, hasTrait } from "./footprint.js";
 import { type Bound, type CallNode, type ColumnNode, type FragmentNode, interpolate, type LambdaNode } from "./node.js";
 import { keyOf } from "./session-memory.js";
 
@@ -37,7 +37,7 @@ export interface TypeContext {
 
 interface Request {
   readonly sql: string;
-  readonly facts: Facts;
+  readonly footprint: Footprint;
 }
 
 export function rowOfNulls(fields: readonly Field[]): string {
@@ -62,9 +62,9 @@ export class Resolver {
     return inOrder(nodes.map((node) => this.sql(node)));
   }
 
-  /** Returns the parameters of a query that has these facts, and reads the inputs. */
-  parametersOf(facts: Facts): QueryParameter[] {
-    const names = new Set([...facts.parameters, ...this.#inputs.flatMap(({ parameters = [] }) => [...parameters])]);
+  /** Returns the parameters of a query that has this footprint, and reads the inputs. */
+  parametersOf(footprint: Footprint): QueryParameter[] {
+    const names = new Set([...footprint.parameters, ...this.#inputs.flatMap(({ parameters = [] }) => [...parameters])]);
     return Array.from(names, (name) => this.#context.parameter(name));
   }
 
@@ -99,9 +99,10 @@ export class Resolver {
     const constant = node.kind === "literal" ? literalOperand(node.sql, timeZone) : undefined;
     if (constant !== undefined) return constant;
     const sql = await this.sql(node);
-    const facts = factsOf(node);
-    const type = (node.kind === "column" ? this.#columnType(node) : undefined) ?? (await this.#typeOf({ sql, facts }));
-    return new Operand(sql, withoutArrays(type), { name: nameOf(node), hasSubquery: hasTrait(facts, "subquery") });
+    const footprint = footprintOf(node);
+    const type =
+      (node.kind === "column" ? this.#columnType(node) : undefined) ?? (await this.#typeOf({ sql, footprint }));
+    return new Operand(sql, withoutArrays(type), { name: nameOf(node), hasSubquery: hasTrait(footprint, "subquery") });
   }
 
   /** The type of the result is UNKNOWN, unless the entry can tell it. */
@@ -115,10 +116,10 @@ export class Resolver {
 
   async #lambda(node: LambdaNode<Bound>): Promise<string> {
     const operands = await this.all(node.operands);
-    const facts = combineFacts(node.operands.map(factsOf));
+    const footprint = combineFootprints(node.operands.map(footprintOf));
     const variables = Object.entries(node.variables(...operands));
     const fields = await inOrder(
-      variables.map(async ([name, sql]) => ({ name, type: await this.#typeOf({ sql, facts }) })),
+      variables.map(async ([name, sql]) => ({ name, type: await this.#typeOf({ sql, footprint }) })),
     );
     // These variables hide any outer ones of the same names.
     const outer = this.#inputs.map((input) => ({
@@ -130,9 +131,9 @@ export class Resolver {
 
   async #fragment(node: FragmentNode): Promise<string> {
     const sql = `(${interpolate(node.parts, await this.all(node.operands))})`;
-    const facts = factsOf(node);
-    if (!hasTrait(node.facts, "placeholder")) return sql;
-    return this.#context.specialize(sql, (written) => this.#select([written], facts), this.parametersOf(facts));
+    const footprint = footprintOf(node);
+    if (!hasTrait(node.footprint, "placeholder")) return sql;
+    return this.#context.specialize(sql, (written) => this.#select([written], footprint), this.parametersOf(footprint));
   }
 
   #columnType({ id, side }: ColumnNode): SqlType | undefined {
@@ -142,7 +143,7 @@ export class Resolver {
 
   async #typeOf(request: Request): Promise<SqlType> {
     const { types } = this.#context;
-    const key = keyOf(this.#select([request.sql], request.facts), this.parametersOf(request.facts));
+    const key = keyOf(this.#select([request.sql], request.footprint), this.parametersOf(request.footprint));
     const known = types.get(key);
     if (known !== undefined) return known;
     this.#batch ??= this.#startBatch();
@@ -160,26 +161,26 @@ export class Resolver {
       this.#batch = undefined;
       const select = (some: readonly Request[]) => {
         const items = some.map(({ sql }) => sql);
-        const facts = combineFacts(some.map((request) => request.facts));
-        return this.#context.describe(this.#select(items, facts), this.parametersOf(facts));
+        const footprint = combineFootprints(some.map((request) => request.footprint));
+        return this.#context.describe(this.#select(items, footprint), this.parametersOf(footprint));
       };
       // An operand with a star may be several columns.
-      if (!requests.some(({ facts }) => hasTrait(facts, "star"))) return select(requests);
+      if (!requests.some(({ footprint }) => hasTrait(footprint, "star"))) return select(requests);
       return inOrder(requests.map(async (request) => (await select([request]))[0] as Field));
     };
     return { requests, fields: bindAll() };
   }
 
   /** Returns a query in which the items bind. Grouped by all columns, it takes aggregates as well as other items. */
-  #select(items: readonly string[], facts: Facts): string {
-    const isRead = ({ name }: Field) => hasTrait(facts, "star") || facts.columns.has(name.toLowerCase());
+  #select(items: readonly string[], footprint: Footprint): string {
+    const isRead = ({ name }: Field) => hasTrait(footprint, "star") || footprint.columns.has(name.toLowerCase());
     const tables = this.#inputs.map(({ fields, side, sql = rowOfNulls(fields.filter(isRead)) }) =>
       side === undefined ? `(${sql})` : `(${sql}) AS ${quoteName(side)}`,
     );
     const keys = this.#inputs.flatMap(({ fields, side }) =>
       fields.filter(isRead).map(({ name }) => columnSql({ id: name, side })),
     );
-    const grouping = hasTrait(facts, "aggregate") && keys.length > 0 ? ` GROUP BY ${keys.join(", ")}` : "";
+    const grouping = hasTrait(footprint, "aggregate") && keys.length > 0 ? ` GROUP BY ${keys.join(", ")}` : "";
     return `SELECT ${items.join(", ")} FROM ${tables.join(", ")}${grouping}`;
   }
 }

@@ -2,13 +2,13 @@
 
 import { describe, expect, it } from "vitest";
 import type { Trait } from "../base/traits.js";
-import { factsOf } from "../expression/facts.js";
+import { footprintOf } from "../expression/footprint.js";
 import { type Bound, call, literal, template } from "../expression/node.js";
 import { requireIncremental } from "../incremental/refusals.js";
 import type { Table } from "../sources/table.js";
 import { scalarType } from "../types/sql-type.js";
 import { filter, project } from "./merge.js";
-import { allFacts, type Frame, framesIn, type JoinFrame } from "./node.js";
+import { type Frame, framesIn, type JoinFrame, wholeFootprint } from "./node.js";
 import { mayVary } from "./share.js";
 
 const columns = ["a", "b"].map((name) => ({ name, id: name }));
@@ -111,7 +111,7 @@ describe("sharing", () => {
   });
 });
 
-describe("inherited facts", () => {
+describe("inherited footprint", () => {
   const marked = template([{ kind: "parameter", name: "p" }, { kind: "column", id: "X" }, literal("'s'")], String, [
     "udf",
   ]) as Bound;
@@ -126,12 +126,12 @@ describe("inherited facts", () => {
     ],
     ["the body of a lambda", { kind: "lambda", operands: [], body: marked, variables: () => ({}), write: String }],
   ])("pass through %s", (_, node) => {
-    const { columns, parameters, strings, traits } = factsOf(node);
+    const { columns, parameters, strings, traits } = footprintOf(node);
     expect([[...columns], [...parameters], [...strings], traits.has("udf")]).toEqual([["x"], ["p"], ["'s'"], true]);
   });
 
   it("a function over a window is no aggregate", () => {
-    const { traits } = factsOf({ kind: "window", name: "sum", operands: [a, literal("()")] });
+    const { traits } = footprintOf({ kind: "window", name: "sum", operands: [a, literal("()")] });
     expect([...traits.keys()].sort()).toEqual(["sum", "window"]);
   });
 
@@ -143,7 +143,7 @@ describe("inherited facts", () => {
     ["the right side of a union", union(scan, select(scan, marked))],
     ["a shared frame", { kind: "shared", name: "s", input: select(scan, marked), columns }],
   ])("reach the root from %s", (_, frame) => {
-    expect([...allFacts(frame).parameters]).toEqual(["p"]);
+    expect([...wholeFootprint(frame).parameters]).toEqual(["p"]);
   });
 });
 

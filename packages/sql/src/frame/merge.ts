@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "volley";
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import { type Bound, childrenOf } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { itemOf, itemsOf, requireDistinctNames, visibleColumns, withIds } from "./columns.js";
@@ -52,7 +52,7 @@ export function withPlainNames(frame: Frame): Frame {
 
 /** These change or depend on the other rows or columns of their SELECT. */
 function needsOwnSelect(node: Bound): boolean {
-  return hasTrait(factsOf(node), "window", "generator", "aggregate", "subquery", "star", "draw");
+  return hasTrait(footprintOf(node), "window", "generator", "aggregate", "subquery", "star", "draw");
 }
 
 /** A condition that is not plain could see other rows, or fail, if it were reordered with a later one. */
@@ -63,7 +63,7 @@ function canMerge(frame: Frame): frame is SelectFrame {
 /** Whether an expression is cheap, and means the same wherever and however often it is written. */
 function isPlain(node: Bound): boolean {
   const isCostly = node.kind === "call" && (Object.hasOwn(SPARK_FUNCTIONS, node.name) || node.name.endsWith("cast"));
-  return !isCostly && node.kind !== "lambda" && factsOf(node).traits.size === 0 && childrenOf(node).every(isPlain);
+  return !isCostly && node.kind !== "lambda" && footprintOf(node).traits.size === 0 && childrenOf(node).every(isPlain);
 }
 
 function sizeOf(node: Bound): number {
@@ -84,12 +84,12 @@ function rebase(nodes: readonly Bound[], below: SelectFrame): Bound[] | undefine
   };
   // A parameter on its own takes its type from the expression around it, which a column does not.
   const isSubstitutable = (value: Bound | undefined) =>
-    value !== undefined && isPlain(value) && factsOf(value).columns.size > 0;
+    value !== undefined && isPlain(value) && footprintOf(value).columns.size > 0;
 
   const used = new Set<string>();
   const rebased: Bound[] = [];
   for (const node of nodes) {
-    const changed = [...factsOf(node).columns].filter(isChanged);
+    const changed = [...footprintOf(node).columns].filter(isChanged);
     // A column is either passed on once, or substituted where that makes no difference.
     const isPassed = node.kind === "column" && !used.has(node.id.toLowerCase());
     const value = changed.length === 0 ? node : substitute(node);

@@ -3,7 +3,7 @@
  * Without it, `orderBy(...).distinct().dropDuplicates(key)` keeps the first row of each key, as in Spark.
  */
 
-import { traitsOfTree } from "../expression/facts.js";
+import { traitsOfTree } from "../expression/footprint.js";
 import {
   type FunctionCatalog,
   findAll,

@@ -1,10 +1,10 @@
 /**
  * The query of a DataFrame in one action, as a tree of plain data. Its sources are open and its expressions are bound, but
- * no SQL has been written. The rules in this directory read its nodes and their facts, and print.ts prints it last.
+ * no SQL has been written. The rules in this directory read its nodes and their footprints, and print.ts prints it last.
  */
 
 import type { ValueType } from "volley/schema";
-import { combineFacts, type Facts, factsOf, NO_FACTS, withTraits } from "../expression/facts.js";
+import { combineFootprints, type Footprint, footprintOf, NO_FOOTPRINT, withTraits } from "../expression/footprint.js";
 import type { Bound } from "../expression/node.js";
 import type { TableColumn } from "../types/sql-type.js";
 
@@ -116,7 +116,7 @@ export interface TextFrame extends Base {
   readonly kind: "text";
   readonly inputs: readonly NamedFrame[];
   readonly sql: string;
-  readonly facts: Facts;
+  readonly footprint: Footprint;
 }
 
 export interface NamedFrame {
@@ -160,37 +160,39 @@ export function framesIn(root: Frame): Frame[] {
   return [...finished];
 }
 
-/** Returns the facts of one node and of its expressions, without those of its inputs. */
-export function ownFacts(frame: Frame): Facts {
-  const of = (...nodes: readonly Bound[]) => nodes.map(factsOf);
+/** Returns the footprint of one node and of its expressions, without that of its inputs. */
+export function ownFootprint(frame: Frame): Footprint {
+  const of = (...nodes: readonly Bound[]) => nodes.map(footprintOf);
   switch (frame.kind) {
     case "scan":
-      return frame.stored.some(({ collatedType }) => collatedType) ? withTraits(["collation"], "COLLATE") : NO_FACTS;
+      return frame.stored.some(({ collatedType }) => collatedType)
+        ? withTraits(["collation"], "COLLATE")
+        : NO_FOOTPRINT;
     case "shared":
     case "watermark":
-      return NO_FACTS;
+      return NO_FOOTPRINT;
     case "select":
-      return combineFacts(of(...frame.values, ...frame.conditions));
+      return combineFootprints(of(...frame.values, ...frame.conditions));
     case "aggregate":
-      return combineFacts([withTraits(["aggregate"], "groupBy"), ...of(...frame.keys, ...frame.values)]);
+      return combineFootprints([withTraits(["aggregate"], "groupBy"), ...of(...frame.keys, ...frame.values)]);
     case "distinct": {
       const chooses = frame.keys.length < frame.columns.length;
       return withTraits(chooses ? ["distinct", "ordered", "unstable"] : ["distinct"], "dropDuplicates");
     }
     case "join":
-      return combineFacts([withTraits(["join"], "join"), ...of(...frame.values, ...frame.conditions)]);
+      return combineFootprints([withTraits(["join"], "join"), ...of(...frame.values, ...frame.conditions)]);
     case "set":
       return withTraits(["set"], frame.operator);
     case "sort":
-      return combineFacts([withTraits(["sort"], "orderBy"), ...of(...frame.keys)]);
+      return combineFootprints([withTraits(["sort"], "orderBy"), ...of(...frame.keys)]);
     case "limit":
       return withTraits(["limit", "unstable"], frame.clause.toLowerCase());
     case "text":
-      return frame.facts;
+      return frame.footprint;
   }
 }
 
-/** Returns the facts of a whole tree. */
-export function allFacts(root: Frame): Facts {
-  return combineFacts(framesIn(root).map(ownFacts));
+/** Returns the footprint of a whole tree. */
+export function wholeFootprint(root: Frame): Footprint {
+  return combineFootprints(framesIn(root).map(ownFootprint));
 }

@@ -10,7 +10,7 @@
 
 import type { Analyzer } from "../analysis/analyzer.js";
 import { ROW_POSITION } from "../base/sql-text.js";
-import { followsInputOrder } from "../expression/facts.js";
+import { followsInputOrder } from "../expression/footprint.js";
 import {
   findAll,
   isExpression,

@@ -3,7 +3,7 @@
  * expression of a column into each condition that reads it, but it moves none below an `unnest` of that column.
  */
 
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import type { Bound } from "../expression/node.js";
 import { type Frame, framesIn, inputsOf } from "./node.js";
 
@@ -35,7 +35,7 @@ export function filteredParses(root: Frame): Map<Frame, Set<number>> {
     if (frame.kind === "sort" && inputs[0] !== undefined) lineages.set(frame, inputs[0]);
     if (frame.kind !== "select" && frame.kind !== "join") continue;
     const originsOf = (node: Bound) => {
-      const all = [...factsOf(node).columns].flatMap((id) => {
+      const all = [...footprintOf(node).columns].flatMap((id) => {
         const known = inputs.flatMap(({ origins }) => origins.get(id) ?? []);
         if (known.length > 0) return known;
         // The names in SQL text include those of fields.
@@ -55,9 +55,9 @@ export function filteredParses(root: Frame): Map<Frame, Set<number>> {
     }
     if (filtered.size > 1) for (const parse of filtered) refused.add(parse);
 
-    const has = (value: Bound) => hasTrait(factsOf(value), "parse");
+    const has = (value: Bound) => hasTrait(footprintOf(value), "parse");
     // A second `unnest` would be paired with the elements of a generator, and a star hides the positions of the values.
-    const isBarrier = frame.values.some((value) => hasTrait(factsOf(value), "generator", "window", "draw", "star"));
+    const isBarrier = frame.values.some((value) => hasTrait(footprintOf(value), "generator", "window", "draw", "star"));
     if (isBarrier || (inputs.length === 0 && !frame.values.some(has))) continue;
     const origins = frame.values.map((value, index) => {
       const id = frame.columns[index]?.id.toLowerCase() ?? "";

@@ -6,14 +6,22 @@
 import { VolleyError } from "volley";
 import { restoreTypes } from "../analysis/collations.js";
 import { GENERATED_PREFIX, quoteName, withTables } from "../base/sql-text.js";
-import { hasTrait } from "../expression/facts.js";
+import { hasTrait } from "../expression/footprint.js";
 import type { Bound } from "../expression/node.js";
 import { Resolver, rowOfNulls, type TypeContext, type TypedInput } from "../expression/resolve.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import type { QueryParameter } from "../types/parameters.js";
 import type { Field } from "../types/sql-type.js";
-import { allFacts, type DistinctFrame, type Frame, framesIn, inputsOf, ownFacts, type ScanFrame } from "./node.js";
+import {
+  type DistinctFrame,
+  type Frame,
+  framesIn,
+  inputsOf,
+  ownFootprint,
+  type ScanFrame,
+  wholeFootprint,
+} from "./node.js";
 import { filteredParses } from "./parsed-columns.js";
 
 /** The alias of the input of `dropDuplicates`. By it, ties.ts finds the calls of `first` that need an order. */
@@ -31,7 +39,7 @@ interface Write {
   readonly pinning?: (positions: ReadonlySet<number>) => Write;
 }
 
-interface Step {
+interface PrintedFrame {
   readonly write: Write;
   /** The columns, by their ids. */
   readonly fields: Field[];
@@ -57,7 +65,7 @@ export const nullScan: WriteScan = ({ stored }) => {
 /** It remembers its results, which are valid until the type of a parameter changes. Calls must not overlap. */
 export class Printer {
   readonly #context: PrintContext;
-  readonly #steps = new Map<Frame, Step>();
+  readonly #steps = new Map<Frame, PrintedFrame>();
 
   constructor(context: PrintContext) {
     this.#context = context;
@@ -68,7 +76,7 @@ export class Printer {
     if (!this.#steps.has(frame)) {
       for (const each of framesIn(frame)) this.#steps.set(each, this.#steps.get(each) ?? (await this.#bind(each)));
     }
-    return (this.#steps.get(frame) as Step).fields;
+    return (this.#steps.get(frame) as PrintedFrame).fields;
   }
 
   /** Returns the whole query of a frame, with the shared queries that it reads. */
@@ -79,7 +87,7 @@ export class Printer {
     const nameToShared = new Map<string, string>();
     const frameToParses = filteredParses(root);
     for (const frame of framesIn(root)) {
-      const { write: plain } = this.#steps.get(frame) as Step;
+      const { write: plain } = this.#steps.get(frame) as PrintedFrame;
       const parses = frameToParses.get(frame);
       const write = (parses && plain.pinning?.(parses)) ?? plain;
       const replaced = frame.kind === "scan" ? writeScan?.(frame) : undefined;
@@ -97,9 +105,9 @@ export class Printer {
     return new Resolver(typed, this.#context);
   }
 
-  async #bind(frame: Frame): Promise<Step> {
+  async #bind(frame: Frame): Promise<PrintedFrame> {
     const inputs: TypedInput[] = inputsOf(frame).map((input, index) => ({
-      fields: (this.#steps.get(input) as Step).fields,
+      fields: (this.#steps.get(input) as PrintedFrame).fields,
       side: frame.kind === "join" ? ["left", "right"][index] : undefined,
     }));
     try {
@@ -109,14 +117,14 @@ export class Printer {
       // SQL cannot name every type that an input may have. If the node itself is wrong, this throws its error.
       const real: TypedInput[] = [];
       for (const [index, input] of inputsOf(frame).entries()) {
-        const { parameters } = allFacts(input);
+        const { parameters } = wholeFootprint(input);
         real.push({ ...(inputs[index] as TypedInput), sql: await this.print(input, nullScan), parameters });
       }
       return this.#bindWith(frame, real);
     }
   }
 
-  async #bindWith(frame: Frame, inputs: readonly TypedInput[]): Promise<Step> {
+  async #bindWith(frame: Frame, inputs: readonly TypedInput[]): Promise<PrintedFrame> {
     const standIns = () => inputs.map(({ fields, sql }) => sql ?? rowOfNulls(fields));
     const resolver = new Resolver(inputs, this.#context);
     const write = await this.#writer(frame, resolver, standIns);
@@ -126,9 +134,9 @@ export class Printer {
     if (input !== undefined && /^(limit|shared|distinct|watermark)$/.test(frame.kind))
       return { write, fields: [...input.fields] };
     // A text node was checked when it was built.
-    const facts = ownFacts(frame);
-    const hasText = frame.kind !== "text" && hasTrait(facts, "text");
-    const fields = await this.#context.describeStep(write(...standIns()), resolver.parametersOf(facts), hasText);
+    const footprint = ownFootprint(frame);
+    const hasText = frame.kind !== "text" && hasTrait(footprint, "text");
+    const fields = await this.#context.describeStep(write(...standIns()), resolver.parametersOf(footprint), hasText);
     return { write, fields };
   }
 
@@ -165,7 +173,7 @@ export class Printer {
         return (rows) => `SELECT ${items.join(", ")} FROM (${rows}) GROUP BY ${keys === "" ? "()" : groups}`;
       }
       case "distinct":
-        return (rows) => distinctRows(frame, (this.#steps.get(frame.input) as Step).fields, rows);
+        return (rows) => distinctRows(frame, (this.#steps.get(frame.input) as PrintedFrame).fields, rows);
       case "join": {
         const items = await selectList(frame.values);
         const on = frame.conditions.length === 0 ? "TRUE" : await allOf(frame.conditions);
@@ -194,10 +202,10 @@ export class Printer {
           const tables = frame.inputs.map(({ name }, index) => ({ name, sql: inputs[index] as string }));
           return tables.length === 0 ? `SELECT * FROM (${body})` : withTables(tables, body);
         };
-        if (!hasTrait(frame.facts, "placeholder")) return (...rows) => withInputs(frame.sql, rows);
+        if (!hasTrait(frame.footprint, "placeholder")) return (...rows) => withInputs(frame.sql, rows);
         const inputs = standIns();
         const enclose = (sql: string) => withInputs(sql, inputs);
-        const body = await this.#context.specialize(frame.sql, enclose, resolver.parametersOf(frame.facts));
+        const body = await this.#context.specialize(frame.sql, enclose, resolver.parametersOf(frame.footprint));
         return (...rows) => withInputs(body, rows);
       }
     }

@@ -8,7 +8,7 @@
 
 import type { Analyzer } from "../analysis/analyzer.js";
 import { GENERATED_PREFIX, INPUT_POSITION, quoteName } from "../base/sql-text.js";
-import { followsInputOrder, separatesTies, traitsOfTree } from "../expression/facts.js";
+import { followsInputOrder, separatesTies, traitsOfTree } from "../expression/footprint.js";
 import {
   columnReference,
   type ExpressionTree,

@@ -1,6 +1,6 @@
 /** Finds the columns of a query whose values may differ between two actions over the same input. */
 
-import { traitsOfTree } from "../expression/facts.js";
+import { traitsOfTree } from "../expression/footprint.js";
 import {
   type ExpressionTree,
   type FunctionCatalog,

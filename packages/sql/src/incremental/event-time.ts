@@ -1,10 +1,10 @@
 /** Follows the event time and the time windows of a stream through the nodes of its frame. */
 
 import type { Analyzer } from "../analysis/analyzer.js";
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import type { Bound } from "../expression/node.js";
 import { itemsOf, sameName } from "../frame/columns.js";
-import { type Frame, ownFacts, type TextFrame, type WatermarkFrame } from "../frame/node.js";
+import { type Frame, ownFootprint, type TextFrame, type WatermarkFrame } from "../frame/node.js";
 import { isSelect } from "../logical/syntax-tree.js";
 
 /** What a column means to the state of a stream. */
@@ -67,7 +67,7 @@ export async function withLateWatermark(path: readonly Frame[], analyzer: Analyz
     const { time, columns }: WatermarkFrame = watermark;
     const conditions = next.kind === "select" ? next.conditions : [];
     const mustFollow = (node: Bound) =>
-      factsOf(node).columns.has(time.toLowerCase()) || hasTrait(factsOf(node), "random");
+      footprintOf(node).columns.has(time.toLowerCase()) || hasTrait(footprintOf(node), "random");
     const roles = await rolesAfter(next, new Map([[time, { isEventTime: true }]]), analyzer);
     const [newTime] = roles.keys();
     // The watermark can follow the whole node if it has the same event times, in exactly one column.
@@ -75,7 +75,7 @@ export async function withLateWatermark(path: readonly Frame[], analyzer: Analyz
       newTime !== undefined &&
       roles.size === 1 &&
       !conditions.some(mustFollow) &&
-      !hasTrait(ownFacts(next), "generator")
+      !hasTrait(ownFootprint(next), "generator")
     ) {
       before.push(next);
       after.shift();

@@ -5,9 +5,9 @@
 
 import { VolleyError } from "volley";
 import type { Trait } from "../base/traits.js";
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import { type Bound, childrenOf } from "../expression/node.js";
-import { type Frame, inputsOf, ownFacts } from "../frame/node.js";
+import { type Frame, inputsOf, ownFootprint } from "../frame/node.js";
 import { STREAM_AGGREGATES } from "../logical/aggregates.js";
 
 const OF_ONE_ROW: readonly Trait[] = [
@@ -96,7 +96,7 @@ export function requireIncremental(root: Frame): void {
   for (const frame of pathOfStream(root)) {
     const allowed = ALLOWED_TRAITS[frame.kind];
     if (allowed === undefined) throw notOnStreams(frame.kind);
-    const refused = [...ownFacts(frame).traits].filter(([trait]) => !allowed.includes(trait));
+    const refused = [...ownFootprint(frame).traits].filter(([trait]) => !allowed.includes(trait));
     const [trait, cause] = refused.find(([each]) => each in TRAIT_ADVICE) ?? refused[0] ?? [];
     if (trait !== undefined) throw notOnStreams(describeTrait(trait, cause), TRAIT_ADVICE[trait]);
     if (frame.kind === "join" && (frame.how === "right" || frame.how === "full"))
@@ -120,7 +120,7 @@ function describeTrait(trait: Trait, cause: string = trait): string {
 }
 
 function requireAllowedAggregates(node: Bound): void {
-  const isAggregate = node.kind === "call" && hasTrait(factsOf({ ...node, operands: [] }), "aggregate");
+  const isAggregate = node.kind === "call" && hasTrait(footprintOf({ ...node, operands: [] }), "aggregate");
   if (isAggregate && !ALLOWED_AGGREGATES.has(node.name))
     throw unsupportedAggregate(node.name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase()));
   childrenOf(node).forEach(requireAllowedAggregates);

@@ -7,17 +7,17 @@
 import { withSaltedUuids } from "../analysis/unique-ids.js";
 import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
-import { factsOf, hasTrait } from "../expression/facts.js";
+import { footprintOf, hasTrait } from "../expression/footprint.js";
 import { literal } from "../expression/node.js";
 import { columnNode, itemsOf } from "../frame/columns.js";
 import {
   type AggregateFrame,
-  allFacts,
   type DistinctFrame,
   type Frame,
   type JoinFrame,
   type ScanFrame,
   type WatermarkFrame,
+  wholeFootprint,
 } from "../frame/node.js";
 import { namedScan } from "../frame/print.js";
 import type { PartialMerge } from "../logical/aggregates.js";
@@ -58,7 +58,7 @@ export type StepState =
       readonly signature: string;
     };
 
-export interface Step {
+export interface BatchQuery {
   readonly spec: StepSpec;
   /** The rows of `spec.tables`. */
   readonly tables: readonly StaticTable[];
@@ -77,7 +77,7 @@ export async function splitFrame(
   records: IngestSpec,
   output: StepOutput,
   builder: QueryBuilder,
-): Promise<Step[]> {
+): Promise<BatchQuery[]> {
   const { analyzer } = builder.action;
   const [scan, ...path] = await withLateWatermark(pathOfStream(root), analyzer);
   const splitter = new Splitter(root, scan as ScanFrame, records, builder);
@@ -96,7 +96,7 @@ export async function splitFrame(
 class Splitter {
   readonly #root: Frame;
   readonly #builder: QueryBuilder;
-  readonly #steps: Step[] = [];
+  readonly #steps: BatchQuery[] = [];
   readonly #scanToSql = new Map<ScanFrame, string>();
   // These describe the current step.
   #input: StepSpec["input"];
@@ -123,7 +123,7 @@ class Splitter {
       this.#rows = { ...frame, inputs: frame.inputs.map(({ name }) => ({ name, frame: rows })) };
     } else if (frame.kind === "select") {
       // Without this barrier, DuckDB could pass a user's function the rows that an earlier filter or join removes.
-      const callsFunction = frame.conditions.some((condition) => hasTrait(factsOf(condition), "udf"));
+      const callsFunction = frame.conditions.some((condition) => hasTrait(footprintOf(condition), "udf"));
       const barrier = { kind: "limit", input: rows, clause: "OFFSET", count: 0, columns: rows.columns } as const;
       this.#rows = { ...frame, input: callsFunction ? barrier : rows };
     }
@@ -180,7 +180,7 @@ class Splitter {
     this.#rows = this.#scanOf(frame, (await builder.print(frame)).fields, sql);
   }
 
-  async finish(output: StepOutput): Promise<Step[]> {
+  async finish(output: StepOutput): Promise<BatchQuery[]> {
     const { sql, fields } = await this.#print();
     const convert = output.kind === "rows" ? toTransfer : encode;
     const items = fields.map(({ type }, index) => `${convert(`step.c${index}`, type)} AS c${index}`);
@@ -211,7 +211,7 @@ class Splitter {
 
   async #addStep(sql: string, output: Output, state: StepState | undefined): Promise<void> {
     const builder = this.#builder;
-    const facts = allFacts(this.#root);
+    const footprint = wholeFootprint(this.#root);
     const spec: StepSpec = {
       input: this.#input,
       tables: this.#staticScans.map(({ stored }, index) => ({ name: staticName(index), ...piecesSelect(stored) })),
@@ -219,8 +219,8 @@ class Splitter {
       sql: await this.#salted(sql),
       output,
       runsWithoutRows: state?.kind === "aggregation" && state.keyCount === 0,
-      readsClock: hasTrait(facts, "clock"),
-      isRandom: hasTrait(facts, "random"),
+      readsClock: hasTrait(footprint, "clock"),
+      isRandom: hasTrait(footprint, "random"),
       timeZone: builder.action.settings.timeZone,
       parameters: builder.parameters.all,
     };
@@ -230,7 +230,7 @@ class Splitter {
   }
 
   async #salted(sql: string): Promise<string> {
-    if (!hasTrait(allFacts(this.#root), "random")) return sql;
+    if (!hasTrait(wholeFootprint(this.#root), "random")) return sql;
     const { analyzer } = this.#builder.action;
     return (await analyzer.print([await withSaltedUuids(analyzer, await analyzer.parse(sql))])).join();
   }

@@ -6,8 +6,8 @@ import { latestDeltaOffset } from "volley/formats";
 import type { InputListing } from "volley/internal";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
-import { hasTrait } from "../expression/facts.js";
-import { allFacts, type Frame } from "../frame/node.js";
+import { hasTrait } from "../expression/footprint.js";
+import { type Frame, wholeFootprint } from "../frame/node.js";
 import type { Action, Table } from "../sources/table.js";
 import type { Piece } from "../task/pieces.js";
 import { containsVariant } from "../types/exchange-encoding.js";
@@ -45,7 +45,7 @@ export class StaticTable {
     const builder = BoundQuery.builderFor(ofStream.action);
     const query = await BoundQuery.ofFrame(builder, await builder.resolve(node));
     const table = placeholderTable(await query.tableColumns());
-    const varies = hasTrait(allFacts(query.frame), "clock") || (await query.mayVary());
+    const varies = hasTrait(wholeFootprint(query.frame), "clock") || (await query.mayVary());
     StaticTable.#placeholderToTable.set(
       table,
       new StaticTable(node, table.columns, varies ? undefined : query.listings()),

@@ -9,7 +9,7 @@ import { type EventTimeObserver, runStep, type StepBatch } from "../task/run-ste
 import type { UserFunction } from "../task/user-functions.js";
 import { structType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
-import type { Step } from "./split-frame.js";
+import type { BatchQuery } from "./split-frame.js";
 import type { Perform } from "./static-table.js";
 
 /** What a step needs to know of a batch. A repeated batch has the same time and the same key. */
@@ -31,7 +31,7 @@ export interface StepContext {
 }
 
 export async function stepRdd(
-  { spec, tables }: Step,
+  { spec, tables }: BatchQuery,
   { site, functions: declared, perform }: StepContext,
   rows: RDD<unknown>,
   { timeMs, randomKey, observer, isInPieces }: BatchOfStep,

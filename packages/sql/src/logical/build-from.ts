@@ -2,6 +2,7 @@
 
 import {
   type BuildQuery,
+  type ColumnAliases,
   type CommonTables,
   conjunctsOf,
   MARKER,
@@ -9,7 +10,6 @@ import {
   type PlanBuilder,
   Projection,
   resolve,
-  type Scope,
   scannedTable,
 } from "./builder.js";
 import { columnsOf, type JoinKey, type JoinType, type LogicalNode, type LogicalPlan } from "./nodes.js";
@@ -30,7 +30,7 @@ export interface QueryContext {
 
 export interface FromClause {
   readonly node: LogicalNode;
-  readonly scope: Scope;
+  readonly scope: ColumnAliases;
 }
 
 const JOIN_TYPES: Readonly<Record<string, JoinType>> = {

@@ -1,7 +1,7 @@
 /** Converts the clauses of one SELECT to operators, in the order in which SQL evaluates them. */
 
 import { buildFrom, type QueryContext } from "./build-from.js";
-import { conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve, type Scope } from "./builder.js";
+import { type ColumnAliases, conjunctsOf, NoOperator, type PlanBuilder, Projection, resolve } from "./builder.js";
 import { markToSemiJoin } from "./mark-to-semi-join.js";
 import type { AggregateCall, LogicalNode, LogicalPlan, NamedExpression, SortKey } from "./nodes.js";
 import {
@@ -18,7 +18,7 @@ import {
 } from "./syntax-tree.js";
 
 /** An operator, and the expressions that later clauses still have to evaluate over it. */
-interface Step {
+interface PartialSelect {
   readonly node: LogicalNode;
   readonly pending: readonly ExpressionTree[];
 }
@@ -38,7 +38,7 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
   if (keyTrees.some(refersToSelectList)) throw new NoOperator("an order by position");
 
   const conditions = tree.where_clause === null ? [] : conjunctsOf(resolve(tree.where_clause, from.scope));
-  let step: Step = {
+  let step: PartialSelect = {
     node: copies.over(addFilter(from.node, conditions, builder)),
     pending: resolveAll([...tree.select_list, ...keyTrees]),
   };
@@ -63,7 +63,7 @@ export function buildSelect(tree: SelectTree, context: QueryContext): LogicalPla
 }
 
 /** Gives each name among the keys its own column. A grouping set may have one name of a column, and not another. */
-function withOwnKeys(scope: Scope, groups: readonly ExpressionTree[], copies: Projection): Scope {
+function withOwnKeys(scope: ColumnAliases, groups: readonly ExpressionTree[], copies: Projection): ColumnAliases {
   const taken = new Set<string>();
   const own = new Map(scope);
   for (const name of new Set(findAll(groups, isExpression).map((node) => node.column_names?.join(".") ?? ""))) {
@@ -92,11 +92,11 @@ function addFilter(input: LogicalNode, conjuncts: readonly ExpressionTree[], bui
 }
 
 function addAggregate(
-  step: Step,
+  step: PartialSelect,
   groups: readonly ExpressionTree[],
   groupSets: SelectTree["group_sets"],
   builder: PlanBuilder,
-): Step {
+): PartialSelect {
   const isAggregate = (node: ExpressionTree) =>
     node.class === "FUNCTION" && builder.functions.aggregates.has(node.function_name ?? "");
   if (groupSets.length === 0 && !findAll(step.pending, isExpression).some(isAggregate)) return step;
@@ -143,7 +143,7 @@ function aggregateCall(name: string, call: ExpressionTree, builder: PlanBuilder)
   };
 }
 
-function addWindows(step: Step, builder: PlanBuilder): Step {
+function addWindows(step: PartialSelect, builder: PlanBuilder): PartialSelect {
   const projection = new Projection(builder);
   const windows = new Map<string, { keys: string[]; calls: NamedExpression[] }>();
   const pending = rewrite(step.pending, (node) => {

@@ -27,7 +27,7 @@ export const MARKER = "__mark_join_marker";
 export class NoOperator extends Error {}
 
 /** Maps `alias.column`, as written in the syntax tree, to the generated name of the column. */
-export type Scope = ReadonlyMap<string, string>;
+export type ColumnAliases = ReadonlyMap<string, string>;
 
 export type CommonTables = ReadonlyMap<string, LogicalPlan>;
 
@@ -125,7 +125,7 @@ export class Projection {
 }
 
 /** Replaces the column references of an expression with generated names. */
-export function resolve(tree: ExpressionTree, scope: Scope): ExpressionTree {
+export function resolve(tree: ExpressionTree, scope: ColumnAliases): ExpressionTree {
   const resolved = rewrite(tree, (node) => {
     if (!isExpression(node)) return undefined;
     if (node.class === "SUBQUERY" || node.class === "STAR") throw new NoOperator("a subquery that is not a join");

@@ -3,7 +3,7 @@
  * column depend only on those rows of the scan whose key has one of the same values.
  *
  * A dimension has no such key, but it is joined on equal values with rows that have one. The value by which it is joined then
- * takes the place of the key, and `Origin` tells how to find the keys that belong to a value.
+ * takes the place of the key, and `KeySource` tells how to find the keys that belong to a value.
  *
  * A wrong rule here gives a refreshed table wrong rows. Add a query to test/data/delta/refresh-queries.ts for each condition.
  */
@@ -38,14 +38,14 @@ export interface Key {
 type Trace = Key | string;
 
 /** A scan whose rows have both a key and the value by which they are joined with a dimension. */
-export interface Origin {
+export interface KeySource {
   readonly scan: ScanNode;
   readonly key: Key;
   readonly value: Key;
 }
 
 /** With `origins`, the trace is that of the joined value, and not that of the key. */
-type Path<Node> = [node: Node, trace: Trace, origins?: readonly Origin[] | undefined];
+type Path<Node> = [node: Node, trace: Trace, origins?: readonly KeySource[] | undefined];
 
 /** Returns one entry for each path from the result to a scan. `index` is the position of the column. */
 export function traceKey(plan: LogicalPlan, index: number): Path<ScanNode>[] {
@@ -92,8 +92,8 @@ function traceDimension(node: LogicalNode, key: Trace, side: "left" | "right"): 
 type OriginStep = [node: LogicalNode, key: Trace, value: Trace];
 
 /** Returns scans such that each row of `root` has the key and the value of one of their rows, if there are such scans. */
-function findOrigins(root: LogicalNode, rootKey: Key, rootValue: Key): Origin[] | undefined {
-  const origins: Origin[] = [];
+function findOrigins(root: LogicalNode, rootKey: Key, rootValue: Key): KeySource[] | undefined {
+  const origins: KeySource[] = [];
   const steps: OriginStep[] = [[root, rootKey, rootValue]];
   for (const [node, key, value] of steps) {
     if (typeof key === "string" || typeof value === "string") return undefined;

@@ -5,7 +5,7 @@ import { isConditionError, parseRetryOptions, withRetries } from "volley/interna
 /** Another attempt cannot fix these, and after some of them the query must not write again. */
 const FINAL_CODES = /^(CHECKPOINT_|OUTPUT_EXISTS$|CONTEXT_STOPPED$|INVALID_ARGUMENT$)/;
 
-interface Step {
+interface RetriedWork {
   readonly retry: RetryOptions | undefined;
   readonly signal: AbortSignal;
   /** Called for each failure that is retried. */
@@ -13,7 +13,7 @@ interface Step {
 }
 
 /** Applies the option `retry` of `writeStream` to one step of a batch: polling, computing or writing. */
-export function retryStep<T>({ retry, signal, onRetry }: Step, attempt: () => Promise<T>): Promise<T> {
+export function retryStep<T>({ retry, signal, onRetry }: RetriedWork, attempt: () => Promise<T>): Promise<T> {
   if (retry === undefined) return attempt();
   const policy = parseRetryOptions(retry, "writeStream");
   const when = async (error: unknown) => {

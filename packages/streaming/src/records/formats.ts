@@ -4,7 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
 import { checkOptions } from "volley/extend";
 import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
-import { describeValueAt, showValue } from "volley/internal";
+import { BoundedMap, describeValueAt, showValue } from "volley/internal";
 import {
   converterTo,
   describeIssue,
@@ -85,13 +85,13 @@ type Decode = (body: Buffer) => unknown;
 
 const HEADER_BYTES = 5;
 
-/** The schemas that this slot has fetched, by their URL. A registry never changes the schema of an id. */
-const urlToSchema = new Map<
-  string,
-  { readonly resolved: ResolvedSchema; readonly typeToDecoder: Map<string, Decode> }
->();
 /** A slot that has met this many schemas fetches them again. */
 const CACHED_SCHEMAS_MAX = 1000;
+/** The schemas that this slot has fetched, by their URL. A registry never changes the schema of an id. */
+const urlToSchema = new BoundedMap<
+  string,
+  { readonly resolved: ResolvedSchema; readonly typeToDecoder: Map<string, Decode> }
+>(CACHED_SCHEMAS_MAX);
 
 export function parseFormat(
   given: KafkaFormat | undefined,
@@ -174,7 +174,6 @@ export class FieldDecoder {
       const found = await askRegistry<RegisteredSchema>(registry!, path, this.#patience);
       if (found === undefined) return reject(`the registry has no schema with the id ${id}`);
       cached = { resolved: await withReferences(registry!, found, this.#patience), typeToDecoder: new Map() };
-      if (urlToSchema.size >= CACHED_SCHEMAS_MAX) urlToSchema.clear();
       urlToSchema.set(`${registry!.url}${path}`, cached);
     }
     const { resolved, typeToDecoder } = cached;

@@ -1,7 +1,7 @@
 /** A CPU profile: the split of its time, a flame graph, and the functions with the most time of their own. */
 
 import { formatDuration } from "@volley/driver/observe/units.js";
-import { type CallNode, FRAME_KINDS, type Frame, type FrameKind } from "@volley/engine/lib/call-tree.js";
+import { type CallFrame, type CallNode, FRAME_KINDS, type FrameKind } from "@volley/engine/lib/call-tree.js";
 import flamegraph from "d3-flame-graph";
 import { select } from "d3-selection";
 import { useEffect, useRef, useState } from "preact/hooks";
@@ -19,7 +19,7 @@ interface Flame {
 }
 
 /** Shortens a path to the package and file, or to the file's name. */
-function labelOf({ name, file, line }: Frame): string {
+function labelOf({ name, file, line }: CallFrame): string {
   if (line === 0) return name;
   const [inPackage] = /(?<=node_modules\/)(?!.*node_modules\/).*/.exec(file) ?? [];
   return `${name} ${inPackage ?? file.split("/").at(-1)}:${line}`;

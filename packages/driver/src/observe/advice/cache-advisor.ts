@@ -1,5 +1,6 @@
 /** Gives advice when a lack of room in the cache has cost time. */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import type { EventOf, VolleyEvent } from "../events.js";
 import { formatBytes, formatCount } from "../units.js";
 import type { Advise } from "./advice.js";
@@ -24,7 +25,7 @@ interface PersistedRdd {
 
 export class CacheAdvisor {
   readonly #advise: Advise;
-  readonly #rdds = new Map<number, PersistedRdd>();
+  readonly #rdds = new BoundedMap<number, PersistedRdd>(RDDS_MAX);
   /** The RDDs to report when a job ends. */
   readonly #affected = new Set<PersistedRdd>();
 
@@ -41,7 +42,6 @@ export class CacheAdvisor {
         inMemory: new Map(),
         ...counts,
       });
-      if (this.#rdds.size > RDDS_MAX) this.#rdds.delete(this.#rdds.keys().next().value as number);
     } else if (event.kind === "blockUpdated") this.#blockUpdated(event);
     else if (event.kind === "taskEnd") this.#taskEnded(event);
     else if (event.kind === "jobEnd") this.#report();

@@ -1,5 +1,6 @@
 /** Gives advice from the totals of each completed stage: skewed keys, spills and the number of partitions. */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import type { PlannedStage } from "@volley/engine/plan/planned-job.js";
 import type { EventOf, VolleyEvent } from "../events.js";
 import { formatBytes, formatCount, formatDuration } from "../units.js";
@@ -120,10 +121,10 @@ export class StageAdvisor {
   readonly #running = new Map<number, StageTotals>();
   readonly #slotsByExecutor = new Map<string, number>();
   readonly #adviceByShuffle = new Map<number, ShuffleAdvice>();
-  readonly #stageIdToAllocatingSite = new Map<number, string>();
-  readonly #rddIdToSlowSource = new Map<number, SlowSource>();
-  readonly #stageIdToSlowSource = new Map<number, SlowSource>();
-  readonly #stageIdToSharing = new Map<number, StageSharing>();
+  readonly #stageIdToAllocatingSite = new BoundedMap<number, string>(REMEMBERED_MAX);
+  readonly #rddIdToSlowSource = new BoundedMap<number, SlowSource>(REMEMBERED_MAX);
+  readonly #stageIdToSlowSource = new BoundedMap<number, SlowSource>(REMEMBERED_MAX);
+  readonly #stageIdToSharing = new BoundedMap<number, StageSharing>(REMEMBERED_MAX);
   readonly #warn: (message: string, site: string) => void;
 
   /** `warn` prints the advice that cannot wait for the end of its stage. */
@@ -139,7 +140,7 @@ export class StageAdvisor {
 
   /** Notes an array that took long to encode, to compare that with the first stage that reads it. */
   encodedSource(rddId: number, site: object, encodingMs: number): void {
-    if (encodingMs > SLOW_ENCODING_MS) remember(this.#rddIdToSlowSource, rddId, { site: String(site), encodingMs });
+    if (encodingMs > SLOW_ENCODING_MS) this.#rddIdToSlowSource.set(rddId, { site: String(site), encodingMs });
   }
 
   /** Notes what the plan tells about a stage. That is reported only if the stage's totals show that it matters. */
@@ -150,12 +151,12 @@ export class StageAdvisor {
     sharing,
     partitionAdvice,
   }: Pick<PlannedStage, "stageId" | "allocatingSite" | "rddIds"> & StageSharing): void {
-    remember(this.#stageIdToSharing, stageId, { sharing, partitionAdvice });
-    if (allocatingSite !== undefined) remember(this.#stageIdToAllocatingSite, stageId, allocatingSite);
+    this.#stageIdToSharing.set(stageId, { sharing, partitionAdvice });
+    if (allocatingSite !== undefined) this.#stageIdToAllocatingSite.set(stageId, allocatingSite);
     for (const rddId of rddIds) {
       const source = this.#rddIdToSlowSource.get(rddId);
       this.#rddIdToSlowSource.delete(rddId);
-      if (source !== undefined) remember(this.#stageIdToSlowSource, stageId, source);
+      if (source !== undefined) this.#stageIdToSlowSource.set(stageId, source);
     }
   }
 
@@ -260,9 +261,4 @@ export class StageAdvisor {
       if (message !== undefined) this.#advise({ rule, message, site: stage.site, stageId });
     }
   }
-}
-
-function remember<T>(map: Map<number, T>, id: number, value: T): void {
-  if (map.size >= REMEMBERED_MAX) map.clear();
-  map.set(id, value);
 }

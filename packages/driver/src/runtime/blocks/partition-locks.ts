@@ -8,6 +8,8 @@
  * before they store their result: the first to commit keeps the lock, and the others read what it stores.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
+
 /** The number of releases remembered per executor, to recognize a delayed or duplicated request for a released lock. */
 const RELEASES_RETAINED = 1024;
 
@@ -26,7 +28,7 @@ interface Lock<Executor> {
 export class PartitionLocks<Executor extends object> {
   readonly #isAlive: (executor: Executor) => boolean;
   readonly #blockToLock = new Map<string, Lock<Executor>>();
-  readonly #executorToReleased = new WeakMap<Executor, Set<number>>();
+  readonly #executorToReleased = new WeakMap<Executor, BoundedMap<number, true>>();
 
   constructor(isAlive: (executor: Executor) => boolean) {
     this.#isAlive = isAlive;
@@ -53,9 +55,8 @@ export class PartitionLocks<Executor extends object> {
   }
 
   release(attempt: LockAttempt<Executor>): void {
-    const released = this.#executorToReleased.get(attempt.executor) ?? new Set();
-    this.#executorToReleased.set(attempt.executor, released.add(attempt.lockId));
-    if (released.size > RELEASES_RETAINED) released.delete(released.values().next().value as number);
+    const released = this.#executorToReleased.get(attempt.executor) ?? new BoundedMap<number, true>(RELEASES_RETAINED);
+    this.#executorToReleased.set(attempt.executor, released.set(attempt.lockId, true));
     this.#liveLock(attempt.block, attempt);
   }
 

@@ -2,6 +2,7 @@
  * The driver's registry of executors: those starting, those registered, and fenced incarnations, which are rejected.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { ExecutorAddress, RegisterRequest } from "@volley/engine/wire/messages.js";
 import type { CoreEvent } from "../../core/events.js";
@@ -39,7 +40,7 @@ export class ExecutorRegistry {
   readonly #starting = new Map<string, string>();
   /** The incarnations of `links`. */
   readonly #incarnations = new Set<string>();
-  readonly #fenced = new Set<string>();
+  readonly #fenced = new BoundedMap<string, true>(FENCED_RETAINED_MAX);
   /** Executors being decommissioned. A second request would make one exit immediately. */
   readonly #decommissioning = new Set<string>();
   #executorIds = 0;
@@ -233,14 +234,7 @@ export class ExecutorRegistry {
   }
 
   fence(executorId: string, incarnation: string): void {
-    this.#fenced.add(key(executorId, incarnation));
-    if (this.#fenced.size > FENCED_RETAINED_MAX) {
-      for (const oldest of this.#fenced) {
-        this.#fenced.delete(oldest);
-        break;
-      }
-    }
-    this.#drop(executorId, incarnation);
+    this.#fenced.set(key(executorId, incarnation), true);
   }
 
   /** Terminates the executor's process if the source started it. */

@@ -1,5 +1,6 @@
 /** Reads a column of numeric vectors into reused arrays. The `bufferReuse` pass decides where that is safe. */
 
+import { BoundedMap } from "../../lib/bounded-map.js";
 import type { ArrayOf } from "../encode/plan-binary.js";
 import type { BatchView, Element } from "../types.js";
 
@@ -33,7 +34,7 @@ const LOOP_MAX = 96;
 
 /** The reusable arrays of one column in one task. */
 export class VectorBuffers {
-  readonly #buffers = new Map<number, Vector>();
+  readonly #buffers = new BoundedMap<number, Vector>(LENGTHS_MAX);
   #layout = "";
 
   /** Returns a reader of a column. If the column does not hold numeric vectors, the reader returns its values. */
@@ -49,13 +50,9 @@ export class VectorBuffers {
 
   /** Called by the generated readers. */
   get(type: ArrayOf<Float64Array> | undefined, length: number): Vector {
-    let buffer = this.#buffers.get(length);
-    if (buffer === undefined) {
-      if (this.#buffers.size >= LENGTHS_MAX) this.#buffers.clear();
-      buffer = type === undefined ? Array.from({ length }, () => 0) : new type(length);
-      this.#buffers.set(length, buffer);
-    }
-    return buffer;
+    return this.#buffers.getOrCreate(length, () =>
+      type === undefined ? Array.from({ length }, () => 0) : new type(length),
+    );
   }
 }
 

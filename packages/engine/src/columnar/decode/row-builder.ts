@@ -3,6 +3,8 @@
  * hidden class. Property names enter the generated source only as JSON strings.
  */
 
+import { BoundedMap } from "../../lib/bounded-map.js";
+
 /**
  * Builds `count` rows from the columns. For an optional column `k`, `present[k]` has 1 for each row that has a value.
  */
@@ -14,8 +16,8 @@ export type RowBuilder = (
 
 /** Size of the builder caches. See GATHERS_MAX. */
 const BUILDERS_MAX = 500;
-const plainBuilders = new Map<string, RowBuilder>();
-const classBuilders = new WeakMap<object, Map<string, RowBuilder>>();
+const plainBuilders = new BoundedMap<string, RowBuilder>(BUILDERS_MAX);
+const classBuilders = new WeakMap<object, BoundedMap<string, RowBuilder>>();
 
 /** Returns a cache key for the columns' array types. Each combination gets its own code, which stays monomorphic. */
 function storage(columns: readonly ArrayLike<unknown>[]): string {
@@ -26,7 +28,7 @@ function storage(columns: readonly ArrayLike<unknown>[]): string {
 
 export function tupleBuilder(columns: readonly ArrayLike<unknown>[]): RowBuilder {
   const key = storage(columns);
-  return cached(plainBuilders, key, () =>
+  return plainBuilders.getOrCreate(key, () =>
     loop(columns.length, "", `rows[i] = [${columns.map((_, index) => `c${index}[i]`).join(", ")}];`),
   );
 }
@@ -38,7 +40,7 @@ export function objectBuilder(
   columns: readonly ArrayLike<unknown>[],
 ): RowBuilder {
   const key = `${storage(columns)}${isOptional.map(Number).join("")}${JSON.stringify(names)}`;
-  return cached(plainBuilders, key, () => {
+  return plainBuilders.getOrCreate(key, () => {
     if (isOptional.includes(true))
       return loop(names.length, "", assignments(names, isOptional, Object.prototype, "{}"));
     const properties = names.map(
@@ -57,11 +59,11 @@ export function instanceBuilder(
 ): RowBuilder {
   let builders = classBuilders.get(prototype);
   if (builders === undefined) {
-    builders = new Map();
+    builders = new BoundedMap(BUILDERS_MAX);
     classBuilders.set(prototype, builders);
   }
   const key = `${storage(columns)}${isOptional.map(Number).join("")}${JSON.stringify(names)}`;
-  return cached(builders, key, () => {
+  return builders.getOrCreate(key, () => {
     const setup = "function Instance() {}\nInstance.prototype = prototype;";
     return loop(names.length, setup, assignments(names, isOptional, prototype, "new Instance()"), prototype);
   });
@@ -102,14 +104,4 @@ function loop(width: number, setup: string, body: string, prototype?: object): R
     defineProperty: unknown,
   ) => RowBuilder;
   return make(prototype, Object.defineProperty);
-}
-
-function cached<T>(builders: Map<string, T>, key: string, make: () => T): T {
-  let builder = builders.get(key);
-  if (builder === undefined) {
-    builder = make();
-    if (builders.size >= BUILDERS_MAX) builders.clear();
-    builders.set(key, builder);
-  }
-  return builder;
 }

@@ -3,6 +3,7 @@
  * and strings of the other rows are then never materialized, and a job that reads parts of nested values gets only those.
  */
 
+import { BoundedMap } from "../../lib/bounded-map.js";
 import type { StructType } from "../column-type.js";
 import { stringReader } from "../strings/utf8-decode.js";
 import { partsOfChildren, type UsedParts } from "../used-parts.js";
@@ -15,7 +16,7 @@ type ReaderFactory = (inputs: readonly unknown[], ...helpers: unknown[]) => Read
 
 /** Size of the cache of generated functions. See GATHERS_MAX. */
 const FACTORIES_MAX = 500;
-const factories = new Map<string, ReaderFactory>();
+const factories = new BoundedMap<string, ReaderFactory>(FACTORIES_MAX);
 
 /** Returns a reader of complete values, for a caller that needs only some of them. */
 export function valueReader(decoder: ColumnDecoder, location: ColumnLocation, count: number): ReadValue {
@@ -47,12 +48,10 @@ class ReaderWriter {
 
   compile(value: string): ReadValue {
     const source = `const [${this.#names}] = inputs; ${this.#functions.join(" ")} return (i) => (${value});`;
-    let factory = factories.get(source);
-    if (factory === undefined) {
-      factory = new Function("inputs", "isSet", "timeAt", source) as ReaderFactory;
-      if (factories.size >= FACTORIES_MAX) factories.clear();
-      factories.set(source, factory);
-    }
+    const factory = factories.getOrCreate(
+      source,
+      () => new Function("inputs", "isSet", "timeAt", source) as ReaderFactory,
+    );
     return factory(this.#inputs, isSet, timeAt);
   }
 

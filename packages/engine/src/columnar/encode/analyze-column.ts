@@ -7,6 +7,7 @@
  * non-enumerable or symbol-keyed properties fall back to kind `any`, whose encoder preserves or rejects them.
  */
 
+import { BoundedMap } from "../../lib/bounded-map.js";
 import { VolleyError } from "../../lib/errors.js";
 import { enumClassOf, enumNameOf } from "../../lib/values/enum-members.js";
 import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-properties.js";
@@ -303,12 +304,12 @@ function gatherStructs(
 
 /** With fewer rows typed arrays cost more than they save. */
 const TYPED_ROWS_MIN = 64;
+const SOMETIMES_MAX = 1000;
 /**
  * Names of properties that were numeric in a batch's first row but not in a later one. They are not assumed to be
  * numeric again.
  */
-const sometimesNumbers = new Set<string>();
-const SOMETIMES_MAX = 1000;
+const sometimesNumbers = new BoundedMap<string, true>(SOMETIMES_MAX);
 
 function numbersIn(row: object, names: readonly string[]): boolean[] {
   return names.map((name) => typeof (row as Record<string, unknown>)[name] === "number" && !sometimesNumbers.has(name));
@@ -322,8 +323,7 @@ function notNumbers(row: unknown, names: readonly string[], areNumbers: boolean[
     if (areNumbers[index] !== true || typeof (row as Record<string, unknown>)[name] === "number") continue;
     areNumbers[index] = false;
     found = true;
-    if (sometimesNumbers.size >= SOMETIMES_MAX) sometimesNumbers.clear();
-    sometimesNumbers.add(name);
+    sometimesNumbers.set(name, true);
   }
   return found;
 }

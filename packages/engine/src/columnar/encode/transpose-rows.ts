@@ -3,6 +3,8 @@
  * list of property names. It stops at the first row with a different shape.
  */
 
+import { BoundedMap } from "../../lib/bounded-map.js";
+
 /** Marks an array hole or an absent property in a gathered column. */
 export const MISSING = Symbol("missing");
 
@@ -14,7 +16,7 @@ export type Column = unknown[] | Float64Array;
 /** Size of the cache of generated loops. Without a limit, objects with dynamic keys would fill memory with code. */
 const GATHERS_MAX = 500;
 const tupleGathers = new Map<number, Gather>();
-const structGathers = new Map<string, Gather>();
+const structGathers = new BoundedMap<string, Gather>(GATHERS_MAX);
 
 export function tupleGather(width: number): Gather {
   const gather = tupleGathers.get(width) ?? generate(tupleCheck(width, "i"), indicesBelow(width), []);
@@ -59,13 +61,7 @@ function lacksFirst([first]: readonly string[]): string {
 }
 
 function cachedStructGather(key: string, make: () => Gather): Gather {
-  let gather = structGathers.get(key);
-  if (gather === undefined) {
-    gather = make();
-    if (structGathers.size >= GATHERS_MAX) structGathers.clear();
-    structGathers.set(key, gather);
-  }
-  return gather;
+  return structGathers.getOrCreate(key, make);
 }
 
 /**

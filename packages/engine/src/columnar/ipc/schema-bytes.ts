@@ -1,9 +1,10 @@
+import { BoundedMap } from "../../lib/bounded-map.js";
 import { type ColumnType, typeKey } from "../column-type.js";
 import { encodeSchema } from "./arrow-schema.js";
 
 /** Size of the cache of encoded schemas, which is keyed by row types. Most blocks of a job share a schema. */
 const SCHEMAS_MAX = 256;
-const schemas = new Map<string, Uint8Array>();
+const schemas = new BoundedMap<string, Uint8Array>(SCHEMAS_MAX);
 
 /** Returns the schema message for a block with these row types. For `indexBytes`, see BlockSchema. */
 export function schemaBytes(
@@ -12,11 +13,5 @@ export function schemaBytes(
   indexBytes?: readonly number[],
 ): Uint8Array {
   const key = variants.map(typeKey).join(";") + (isFlat ? "" : ";") + (indexBytes?.join() ?? "");
-  let bytes = schemas.get(key);
-  if (bytes === undefined) {
-    bytes = encodeSchema({ variants, isFlat, ...(indexBytes && { indexBytes }) });
-    if (schemas.size >= SCHEMAS_MAX) schemas.clear();
-    schemas.set(key, bytes);
-  }
-  return bytes;
+  return schemas.getOrCreate(key, () => encodeSchema({ variants, isFlat, ...(indexBytes && { indexBytes }) }));
 }

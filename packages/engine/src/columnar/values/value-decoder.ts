@@ -24,7 +24,7 @@ import {
   FRAME_PRIVATE_INSTANCE,
   FRAME_SET,
   FRAME_SPARSE,
-  type Frame,
+  type OpenContainer,
   type PendingPrivateFields,
 } from "./value-frames.js";
 import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES, VIEW_FLOAT16 } from "./value-tags.js";
@@ -41,7 +41,7 @@ export class ValueDecoder {
   #objects: object[] = [];
   /** The enum members of the current value that were kept as copies, each with its position in `#objects`. */
   readonly #unmatched: [index: number, member: object][] = [];
-  readonly #stack: Frame[] = [];
+  readonly #stack: OpenContainer[] = [];
 
   constructor(classes: ClassRegistry) {
     this.#classes = classes;
@@ -72,7 +72,7 @@ export class ValueDecoder {
     }
   }
 
-  #step(frame: Frame): void {
+  #step(frame: OpenContainer): void {
     if (frame.left === 0) {
       this.#stack.pop();
       return;
@@ -101,7 +101,7 @@ export class ValueDecoder {
     }
   }
 
-  #stepObject(frame: Frame): void {
+  #stepObject(frame: OpenContainer): void {
     const target = frame.target as Record<string, unknown>;
     const depth = this.#stack.length;
     while (frame.left > 0 && this.#stack.length === depth) {
@@ -110,7 +110,7 @@ export class ValueDecoder {
     }
   }
 
-  #stepArray(frame: Frame): void {
+  #stepArray(frame: OpenContainer): void {
     const target = frame.target as unknown[];
     // Read elements in a tight loop, returning to the main loop only for a nested container.
     const depth = this.#stack.length;
@@ -127,7 +127,7 @@ export class ValueDecoder {
     }
   }
 
-  #stepSet(frame: Frame): void {
+  #stepSet(frame: OpenContainer): void {
     const depth = this.#stack.length;
     while (frame.left > 0 && this.#stack.length === depth) {
       frame.left--;
@@ -135,7 +135,7 @@ export class ValueDecoder {
     }
   }
 
-  #stepMap(frame: Frame): void {
+  #stepMap(frame: OpenContainer): void {
     frame.left--;
     if (frame.isFirstPartRead) {
       frame.isFirstPartRead = false;
@@ -147,14 +147,14 @@ export class ValueDecoder {
   }
 
   /** Called once the base value is complete. The property count follows. */
-  #startExtra(frame: Frame): void {
+  #startExtra(frame: OpenContainer): void {
     frame.isFirstPartRead = true;
     if (frame.target === NO_BASE) throw corrupt("extra properties have no base value");
     frame.left = this.#source.count(2);
   }
 
   /** Called once the private fields are read. Assigns them and reads the property count. */
-  #startPrivateInstance(frame: Frame): void {
+  #startPrivateInstance(frame: OpenContainer): void {
     const { privates, values } = frame.at as PendingPrivateFields;
     privates.write(frame.target, values);
     frame.isFirstPartRead = true;
@@ -297,7 +297,7 @@ export class ValueDecoder {
 
   #extended(): object {
     const prototype = this.#source.varint();
-    const frame: Frame = { kind: FRAME_EXTRA, target: NO_BASE, left: 1, at: 0, isFirstPartRead: false };
+    const frame: OpenContainer = { kind: FRAME_EXTRA, target: NO_BASE, left: 1, at: 0, isFirstPartRead: false };
     this.#stack.push(frame);
     const tag = this.#source.byte();
     if (tag <= TAG.BIGINT || tag === TAG.BACK || tag === TAG.EXTRA)

@@ -24,7 +24,7 @@ import { describeFunction, notTransferable, rowClassOf, subclassIdOf } from "./r
 import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
 
 /** A container whose contents are being written: elements of `items`, or the properties `names` of `items`. */
-interface Frame {
+interface WrittenContainer {
   readonly items: Readonly<Record<string | number, unknown>>;
   readonly names: readonly string[] | undefined;
   readonly count: number;
@@ -50,7 +50,7 @@ export class ValueEncoder {
   #first: object | undefined;
   /** The back-reference numbers of all other objects. */
   readonly #numbers = new Map<object, number>();
-  readonly #stack: Frame[] = [];
+  readonly #stack: WrittenContainer[] = [];
   /** The errors whose properties this encoder only tries out. */
   #outerErrors: readonly Error[] = [];
 
@@ -98,7 +98,7 @@ export class ValueEncoder {
     }
   }
 
-  #writeElement(frame: Frame): void {
+  #writeElement(frame: WrittenContainer): void {
     const index = frame.at++;
     const item = frame.items[index];
     if (item === undefined && frame.kind === "array" && !(index in frame.items)) this.sink.byte(TAG.HOLE);

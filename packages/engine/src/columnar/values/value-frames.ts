@@ -13,7 +13,7 @@ export const FRAME_EXTRA = 5;
 export const FRAME_PRIVATE_INSTANCE = 6;
 
 /** A container being filled. */
-export interface Frame {
+export interface OpenContainer {
   readonly kind: number;
   target: object;
   /** The number of values left to read. */

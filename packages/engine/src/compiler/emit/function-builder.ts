@@ -46,7 +46,7 @@ export interface InputRef {
 }
 
 /** The function body or a loop body: its variables, and the record that its error handler reports for each site. */
-class Scope {
+class CodeBlock {
   readonly variables = new Map<string, string | undefined>();
   readonly records = new Map<number, string>();
 
@@ -91,7 +91,7 @@ export class FunctionBuilder {
   elidesCopies = false;
   /** For a variable that is copied, code that is true if no other row has any of its objects. */
   readonly variableToIsUnshared = new Map<string, string>();
-  readonly #function = new Scope();
+  readonly #function = new CodeBlock();
   #scope = this.#function;
   readonly #totals: string[] = [];
   #nameCount = 0;
@@ -140,7 +140,7 @@ export class FunctionBuilder {
    */
   loop(head: string, body: () => void, tail?: string): void {
     const outer = this.#scope;
-    const scope = new Scope();
+    const scope = new CodeBlock();
     this.#scope = scope;
     const lines = this.w.capture(body);
     this.#scope = outer;

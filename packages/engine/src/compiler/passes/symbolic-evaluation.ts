@@ -59,12 +59,12 @@ export class SymbolicEvaluator {
 
   call(callee: ValueInfo | undefined, args: readonly SymbolicValue[]): SymbolicValue | undefined {
     if (callee?.kind !== "function" || callee.tree === undefined) return undefined;
-    return new Frame(this, callee).run(callee.tree.root, args);
+    return new Activation(this, callee).run(callee.tree.root, args);
   }
 }
 
 /** The variables of one call. */
-class Frame {
+class Activation {
   readonly #evaluator: SymbolicEvaluator;
   readonly #info: FunctionInfo;
   readonly #variables = new Map<LocalVariable | undefined, SymbolicValue>();
@@ -203,7 +203,7 @@ class Frame {
     if (method === "filter" && this.#info.globalPath(callback) === "Boolean") result = pieces.element;
     // A new frame hides the enclosing variables: they belong to the line, not to the word.
     else if (isFunctionLiteral(callback))
-      result = new Frame(this.#evaluator, this.#info).run(callback, [pieces.element]);
+      result = new Activation(this.#evaluator, this.#info).run(callback, [pieces.element]);
     const value = asExpression(result);
     if (value === undefined) return undefined;
     if (method === "map") return { ...pieces, separator: undefined, element: value };

@@ -1,10 +1,12 @@
+import { BoundedMap } from "../../lib/bounded-map.js";
+
 /** Only the latest series can still grow, so older ones are forgotten. */
 const ENDS_MAX = 65_536;
 
 /** Measures runs of failed rows at consecutive positions. Calls may end in any order. */
 export class FailureSeries {
   /** Maps the first position of each series to its last, and the last to its first. */
-  readonly #otherEnd = new Map<number, number>();
+  readonly #otherEnd = new BoundedMap<number, number>(ENDS_MAX);
 
   /** The length of the series that starts at the first row. */
   get leadingLength(): number {
@@ -19,7 +21,6 @@ export class FailureSeries {
     ends.delete(position - 1);
     ends.delete(position + 1);
     ends.set(first, last).set(last, first);
-    while (ends.size > ENDS_MAX) ends.delete(ends.keys().next().value!);
     return last - first + 1;
   }
 }

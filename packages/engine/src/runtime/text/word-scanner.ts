@@ -1,6 +1,7 @@
 /** Finds the words in whole lines of valid UTF-8 that end with a line feed. */
 
 import { STRING_VIEWS_MAX, type StringViews } from "../../columnar/strings/string-views.js";
+import { BoundedMap } from "../../lib/bounded-map.js";
 import type { WordSplit } from "./word-split.js";
 
 /** Byte classes: 0 inside a word, and odd where a word may end. */
@@ -48,9 +49,9 @@ export class Separators {
   }
 }
 
-/** Caches `#parts` by regular expression. Testing all code units would otherwise cost every task a millisecond. */
-const tableCache = new Map<string, Uint8Array>();
 const TABLE_CACHE_MAX = 100;
+/** Caches `#parts` by regular expression. Testing all code units would otherwise cost every task a millisecond. */
+const tableCache = new BoundedMap<string, Uint8Array>(TABLE_CACHE_MAX);
 
 function separatorTableOf(character: string, ignoresCase: boolean, matchesWords: boolean): Uint8Array {
   const key = `${character} ${ignoresCase} ${matchesWords}`;
@@ -60,7 +61,6 @@ function separatorTableOf(character: string, ignoresCase: boolean, matchesWords:
   const others = stringOf(units).replace(new RegExp(character, ignoresCase ? "gi" : "g"), "");
   const table = new Uint8Array(UNITS).fill(matchesWords ? 0 : 1);
   for (let at = 0; at < others.length; at++) table[others.charCodeAt(at)] = matchesWords ? 1 : 0;
-  if (tableCache.size >= TABLE_CACHE_MAX) tableCache.clear();
   tableCache.set(key, table);
   return table;
 }

@@ -87,7 +87,7 @@ export function moduleKey(specifier: string, from: string): string {
   return name === "index" ? basename(dirname(path)) : name;
 }
 
-export class SourceFacts {
+export class SourceIndex {
   readonly file: SourceFile;
   readonly top = new Callable();
   readonly calls: CallSite[] = [];
@@ -112,9 +112,9 @@ export class SourceFacts {
   }
 }
 
-/** Walks the tree once. The facts outlive it, and do not refer to the tree. */
+/** Walks the tree once. The index outlives it, and does not refer to the tree. */
 class FactReader {
-  readonly #facts: SourceFacts;
+  readonly #indexed: SourceIndex;
   readonly #tree: SyntaxTree;
   readonly #properties: Map<string, Cell>;
   readonly #isBundle: boolean;
@@ -134,22 +134,22 @@ class FactReader {
   #receiver: Cell;
 
   constructor(
-    facts: SourceFacts,
+    indexed: SourceIndex,
     tree: SyntaxTree,
     properties: Map<string, Cell>,
     isPackage: (specifier: string) => boolean,
   ) {
-    this.#facts = facts;
+    this.#indexed = indexed;
     this.#tree = tree;
     this.#isBundle = isBundle(tree.text);
     this.#properties = properties;
     this.#isPackage = isPackage;
-    this.#within = facts.top;
-    this.#receiver = facts.top.receiver;
+    this.#within = indexed.top;
+    this.#receiver = indexed.top.receiver;
   }
 
   read(): void {
-    if (this.#isBundle) this.#facts.hiddenLoads.push("");
+    if (this.#isBundle) this.#indexed.hiddenLoads.push("");
     for (const { type, variables } of this.#tree.scopes.scopes) {
       for (const { name, identifiers, references } of variables) {
         // A class declares its name twice, inside and outside of its body.
@@ -164,7 +164,7 @@ class FactReader {
     this.#visit(this.#tree.root);
   }
 
-  /** Records the facts in a node, and returns the values that it may have. */
+  /** Records what a node does, and returns the values that it may have. */
   #visit(wrapped: AnyNode | null | undefined, use: ResultUse = "used"): Term[] {
     if (!wrapped) return [];
     const node = unwrapped(wrapped);
@@ -257,7 +257,7 @@ class FactReader {
 
   /** These are found by name, because the scope analysis does not resolve the names in decorators. */
   #topLevel(name: string): Cell {
-    return this.#property(`${this.#facts.file.path} ${name}`);
+    return this.#property(`${this.#indexed.file.path} ${name}`);
   }
 
   #property(name: string): Cell {
@@ -286,7 +286,7 @@ class FactReader {
 
   #store(name: string, values: readonly Term[]): void {
     const isModule = name === "default" || name === "exports";
-    this.#property(isModule ? `module ${moduleKey(this.#facts.file.path, "")}` : name).sources.push(...values);
+    this.#property(isModule ? `module ${moduleKey(this.#indexed.file.path, "")}` : name).sources.push(...values);
   }
 
   #declare({ id, init }: VariableDeclarator): void {
@@ -306,7 +306,7 @@ class FactReader {
     } else if (target.type === "MemberExpression") {
       const name = keyText(target);
       const constants = statement.type === "AssignmentExpression" ? constantsOf(statement.right, "") : [];
-      this.#facts.writes.push({
+      this.#indexed.writes.push({
         ...this.#site(statement),
         holder: this.#visit(target.object),
         name,
@@ -330,7 +330,7 @@ class FactReader {
   }
 
   #function(node: FunctionNode): Term[] {
-    const { loads, hiddenLoads } = this.#facts;
+    const { loads, hiddenLoads } = this.#indexed;
     const outer = this.#within;
     const callable = new Callable();
     outer.inner.push(callable);
@@ -379,7 +379,7 @@ class FactReader {
     let root: AnyNode = calleeOf(node);
     if (nameOf(root) !== "resolve") return false;
     while (root.type === "MemberExpression") root = root.object;
-    const load = SourceCode.ofLoadedModule(this.#facts.file.source).importTable.names.get(nameOf(root));
+    const load = SourceCode.ofLoadedModule(this.#indexed.file.source).importTable.names.get(nameOf(root));
     return /^(node:)?path$/.test(load?.specifier ?? "");
   }
 
@@ -387,12 +387,12 @@ class FactReader {
     const load = loadAt(node, this.#tree);
     if (load === undefined) return [];
     const { kind, specifier = "", argument } = load;
-    if (load.specifier === undefined) this.#facts.hiddenLoads.push(this.#specifierPrefix(argument));
+    if (load.specifier === undefined) this.#indexed.hiddenLoads.push(this.#specifierPrefix(argument));
     if (isBuiltin(specifier)) return [];
     const isPackage = this.#isPackage(specifier);
-    const file = this.#facts.file.path;
+    const file = this.#indexed.file.path;
     const isForEffects = isDroppedResult || isUnusedBinding;
-    this.#facts.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects, isUnusedBinding });
+    this.#indexed.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects, isUnusedBinding });
     if (isPackage) return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
     const module = this.#property(`module ${moduleKey(specifier, file)}`);
     this.#modules.add(module);
@@ -427,7 +427,7 @@ class FactReader {
   }
 
   #call(node: CallExpression | NewExpression, use: ResultUse): Term[] {
-    const { calls, callbacks } = this.#facts;
+    const { calls, callbacks } = this.#indexed;
     let target = calleeOf(node);
     let list: readonly AnyNode[] = node.arguments;
     const method = target.type === "MemberExpression" ? keyText(target) : "";
@@ -458,8 +458,8 @@ class FactReader {
     const literal = literalKey(list[0]);
     const result = isNew ? "used" : use;
     const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
-    const facts = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
-    const call: CallSite = { ...this.#site(node), ...facts, receiver: self, isDecorator: false };
+    const indexed = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
+    const call: CallSite = { ...this.#site(node), ...indexed, receiver: self, isDecorator: false };
     this.#nodeToCall.set(node, call);
     calls.push(call);
     if (isDropped(use)) this.#findDecorator(node);
@@ -484,7 +484,7 @@ class FactReader {
     if (name === "__vite_ssr_exportName__") this.#store(nameOf(first), resultsOf(args[1] ?? []));
     if (name === "__export") this.#readGetters(second);
     if (name === "defineProperty" && third !== undefined) this.#readGetters(third, nameOf(second));
-    else if (nameOf(first) === "prototype") this.#facts.passesPrototype = true;
+    else if (nameOf(first) === "prototype") this.#indexed.passesPrototype = true;
     const isApplied = third === undefined ? second.type === "Identifier" : nameOf(second) === "prototype";
     // A minifier renames the helper, and Vite imports it as a default export.
     const isHelper = first.type === "ArrayExpression" && isApplied && (name.length <= 2 || name === "default");

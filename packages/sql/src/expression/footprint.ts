@@ -1,4 +1,4 @@
-/** What is known of an expression or a query without its types. Rules decide by these facts, and never by the SQL. */
+/** What is known of an expression or a query without its types. Rules decide by this footprint, and never by the SQL. */
 
 import { FUNCTION_PREFIX } from "../analysis/pin-function-filters.js";
 import { isRandom } from "../analysis/varying-expressions.js";
@@ -17,7 +17,7 @@ import { OPERATIONS, type OperationName } from "../spark/function-table.js";
 import { operationIn } from "../spark/text/placeholders.js";
 import { type Bound, childrenOf } from "./node.js";
 
-export interface Facts {
+export interface Footprint {
   /** The ids of the columns that it reads, in lower case. For SQL text, these are all names that could be columns. */
   readonly columns: ReadonlySet<string>;
   /** The names of its parameters. Its SQL may lack some, because a function can use a constant while it is written. */
@@ -28,7 +28,12 @@ export interface Facts {
   readonly traits: ReadonlyMap<Trait, string>;
 }
 
-export const NO_FACTS: Facts = { columns: new Set(), parameters: new Set(), strings: new Set(), traits: new Map() };
+export const NO_FOOTPRINT: Footprint = {
+  columns: new Set(),
+  parameters: new Set(),
+  strings: new Set(),
+  traits: new Map(),
+};
 
 const HUGEINT = /\bu?(hugeint|int128)\b/i;
 
@@ -41,13 +46,13 @@ export function separatesTies(node: ExpressionTree, name = node.function_name ??
   return node.class === "WINDOW" && (BY_POSITION.test(name) || `${node.start} ${node.end}`.includes("ROWS"));
 }
 
-export function withTraits(traits: readonly Trait[], cause: string): Facts {
-  return { ...NO_FACTS, traits: new Map(traits.map((trait) => [trait, cause])) };
+export function withTraits(traits: readonly Trait[], cause: string): Footprint {
+  return { ...NO_FOOTPRINT, traits: new Map(traits.map((trait) => [trait, cause])) };
 }
 
-export function combineFacts(all: readonly Facts[]): Facts {
-  const [only, another] = all.filter((facts) => facts !== NO_FACTS);
-  if (another === undefined) return only ?? NO_FACTS;
+export function combineFootprints(all: readonly Footprint[]): Footprint {
+  const [only, another] = all.filter((footprint) => footprint !== NO_FOOTPRINT);
+  if (another === undefined) return only ?? NO_FOOTPRINT;
   return {
     columns: new Set(all.flatMap(({ columns }) => [...columns])),
     parameters: new Set(all.flatMap(({ parameters }) => [...parameters])),
@@ -56,28 +61,29 @@ export function combineFacts(all: readonly Facts[]): Facts {
   };
 }
 
-export function hasTrait({ traits }: Facts, ...wanted: Trait[]): boolean {
+export function hasTrait({ traits }: Footprint, ...wanted: Trait[]): boolean {
   return wanted.some((trait) => traits.has(trait));
 }
 
-const nodeToFacts = new WeakMap<Bound, Facts>();
+const nodeToFootprint = new WeakMap<Bound, Footprint>();
 
-/** Returns the facts of a node and of all that is below it. */
-export function factsOf(node: Bound): Facts {
-  const facts = nodeToFacts.get(node) ?? combineFacts([...childrenOf(node).map(factsOf), ownFacts(node)]);
-  nodeToFacts.set(node, facts);
-  return facts;
+/** Returns the footprint of a node and of all that is below it. */
+export function footprintOf(node: Bound): Footprint {
+  const footprint =
+    nodeToFootprint.get(node) ?? combineFootprints([...childrenOf(node).map(footprintOf), ownFootprint(node)]);
+  nodeToFootprint.set(node, footprint);
+  return footprint;
 }
 
-function ownFacts(node: Bound): Facts {
+function ownFootprint(node: Bound): Footprint {
   switch (node.kind) {
     case "column":
-      return { ...NO_FACTS, columns: new Set([node.id.toLowerCase()]) };
+      return { ...NO_FOOTPRINT, columns: new Set([node.id.toLowerCase()]) };
     case "parameter":
-      return { ...NO_FACTS, parameters: new Set([node.name]) };
+      return { ...NO_FOOTPRINT, parameters: new Set([node.name]) };
     case "literal":
       if (HUGEINT.test(node.sql)) return withTraits(["hugeint"], "cast");
-      return node.sql.startsWith("'") ? { ...NO_FACTS, strings: new Set([node.sql]) } : NO_FACTS;
+      return node.sql.startsWith("'") ? { ...NO_FOOTPRINT, strings: new Set([node.sql]) } : NO_FOOTPRINT;
     case "call":
       return withTraits(traitsOfCall(node.name, node.operands.length), node.name);
     case "window":
@@ -85,9 +91,9 @@ function ownFacts(node: Bound): Facts {
     case "template":
       return withTraits(node.traits, node.traits.join());
     case "lambda":
-      return NO_FACTS;
+      return NO_FOOTPRINT;
     case "fragment":
-      return node.facts;
+      return node.footprint;
   }
 }
 
@@ -100,8 +106,8 @@ function overWindow(traits: readonly Trait[]): Trait[] {
   return ["window", ...traits.filter((trait) => trait !== "aggregate")];
 }
 
-/** Returns the facts of SQL text, from DuckDB's syntax tree of it. Only in Spark's SQL are ties broken for its own sake. */
-export function factsOfText(tree: object, functions: FunctionCatalog, isSpark: boolean): Facts {
+/** Returns the footprint of SQL text, from DuckDB's syntax tree of it. Only in Spark's SQL are ties broken for its own sake. */
+export function footprintOfText(tree: object, functions: FunctionCatalog, isSpark: boolean): Footprint {
   const columns = new Set<string>();
   const parameters = new Set<string>();
   const strings = new Set<string>();
