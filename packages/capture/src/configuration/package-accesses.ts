@@ -79,66 +79,109 @@ export class SourceSet {
 }
 
 export function packageAccesses(files: readonly SourceIndex[]): PackageAccess[] {
-  const calls = files.flatMap((indexed) => indexed.calls);
+  const calls = files.flatMap((file) => file.calls);
   const flow = new ValueFlow([...calls, ...files.flatMap(({ callbacks }) => callbacks)]);
-  const { runsOf, ignored } = callGraph(files, calls, flow);
-  const accesses: PackageAccess[] = [];
-  for (const indexed of files) {
-    const { file: source, passesPrototype } = indexed;
-    const add = (
-      { text, start, within }: Site,
-      origins: readonly ModuleExport[],
-      own: Partial<PackageAccess>,
-    ): void => {
-      const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
-      for (const origin of origins) {
-        if (origin.specifier !== "") accesses.push({ ...shared, ...origin, runs: runsOf(within), ...own });
-      }
-    };
-    for (const { specifier, isPackage, isForEffects, isUnusedBinding, ...site } of indexed.loads) {
-      if (isPackage && isForEffects && !isBoundElsewhere(specifier, indexed, files))
-        add(site, [{ specifier, file: source.path, path: [], isIndirect: false }], { kind: "import", isUnusedBinding });
+  const graph = callGraph(files, calls, flow);
+  return files.flatMap((file) => new AccessFinder(file, flow, graph).find(files));
+}
+
+/** Lists the accesses of one file. */
+class AccessFinder {
+  readonly #index: SourceIndex;
+  readonly #flow: ValueFlow;
+  readonly #graph: CallGraph;
+  readonly #accesses: PackageAccess[] = [];
+
+  constructor(index: SourceIndex, flow: ValueFlow, graph: CallGraph) {
+    this.#index = index;
+    this.#flow = flow;
+    this.#graph = graph;
+  }
+
+  find(allFiles: readonly SourceIndex[]): PackageAccess[] {
+    const { file, loads, writes, calls } = this.#index;
+    for (const { specifier, isPackage, isForEffects, isUnusedBinding, ...site } of loads) {
+      if (!isPackage || !isForEffects || isBoundElsewhere(specifier, this.#index, allFiles)) continue;
+      const whole = { specifier, file: file.path, path: [], isIndirect: false };
+      this.#add(site, [whole], { kind: "import", isUnusedBinding });
     }
-    const addEscape = (site: Site, terms: readonly Term[]) => {
-      const wholePackages = flow.origins(terms).filter(({ path, isIndirect }) => path.length === 0 && !isIndirect);
-      add(site, wholePackages, { kind: "escape" });
-    };
-    for (const write of indexed.writes) {
-      add(write, flow.origins(write.holder), { kind: "write", name: write.name, constants: write.constants });
-      if (write.name === COMPUTED_MEMBER) addEscape(write, write.values);
+    for (const write of writes) {
+      const { holder, name, constants, values } = write;
+      this.#add(write, this.#flow.origins(holder), { kind: "write", name, constants });
+      if (name === COMPUTED_MEMBER) this.#addEscape(write, values);
     }
-    for (const call of indexed.calls) {
-      const { name, args, literal, subject, constants } = call;
-      const callees = flow.origins(call.callee);
-      if (flow.callables(call.callee).length === 0 && callees.length === 0) addEscape(call, keptBy(call, flow, runsOf));
-      const result = call.result !== "returned" ? call.result : ignored.has(call.within) ? "dropped" : "used";
-      const hasTarget = args.length > 1 && literal === undefined;
-      const isPlugin =
-        callees.length === 1 &&
-        callees[0]!.path.length === 0 &&
-        flow.makers(args[0] ?? []).some(({ specifier }) => specifier !== callees[0]!.specifier);
-      if (call.isDecorator) add(call, callees, { kind: "decorator", name });
-      else if (!call.isNew)
-        add(call, callees, {
+    for (const call of calls) this.#addCall(call);
+    return this.#accesses;
+  }
+
+  #addCall(call: CallSite): void {
+    const flow = this.#flow;
+    const { name, args, literal, subject, constants } = call;
+    const callees = flow.origins(call.callee);
+    const isUnknown = flow.callables(call.callee).length === 0 && callees.length === 0;
+    if (isUnknown) this.#addEscape(call, keptBy(call, flow, this.#graph.runsOf));
+    const result = this.#resultOf(call);
+    const hasTarget = args.length > 1 && literal === undefined;
+    if (call.isDecorator) {
+      this.#add(call, callees, { kind: "decorator", name });
+    } else if (!call.isNew) {
+      const isPlugin = this.#isPlugin(call, callees);
+      const use = result === "used" && this.#index.passesPrototype ? "chained" : result;
+      this.#add(call, callees, { name, literal, subject, constants, isPlugin, hasTarget, result: use });
+    }
+    this.#addArguments(call, callees, result, hasTarget);
+  }
+
+  /** Adds the packages that a call gets, as `Object.assign(dayjs, more)` and `plugin(dayjs)` get dayjs. */
+  #addArguments(
+    call: CallSite,
+    callees: readonly ModuleExport[],
+    result: PackageAccess["result"],
+    hasTarget: boolean,
+  ): void {
+    const { name, args } = call;
+    const first = () => this.#flow.origins(args[0] ?? []);
+    if (callees.some(({ specifier, path }) => specifier === "" && WRITERS.has(path[1] ?? "")))
+      this.#add(call, first(), { kind: "write" });
+    if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect)) {
+      for (const [at, terms] of args.entries())
+        this.#add(call, this.#flow.origins(terms), {
+          kind: "argument",
           name,
-          literal,
-          subject,
-          constants,
-          isPlugin,
-          hasTarget,
-          result: result === "used" && passesPrototype ? "chained" : result,
+          result,
+          hasTarget: hasTarget && at === 0,
         });
-      if (callees.some(({ specifier, path }) => specifier === "" && WRITERS.has(path[1] ?? "")))
-        add(call, flow.origins(args[0] ?? []), { kind: "write" });
-      if (callees.some(({ specifier, isIndirect }) => specifier !== "" && !isIndirect)) {
-        for (const [index, terms] of args.entries())
-          add(call, flow.origins(terms), { kind: "argument", name, result, hasTarget: hasTarget && index === 0 });
-      } else if (name === "forEach") {
-        add(call, flow.origins(args[0] ?? []), {});
-      }
+    } else if (name === "forEach") {
+      // `plugins.forEach(dayjs.extend)` calls its argument.
+      this.#add(call, first(), {});
     }
   }
-  return accesses;
+
+  /** A result that a function returns is dropped if a caller drops that of the function. */
+  #resultOf({ result, within }: CallSite): PackageAccess["result"] {
+    if (result !== "returned") return result;
+    return this.#graph.ignored.has(within) ? "dropped" : "used";
+  }
+
+  #isPlugin({ args }: CallSite, callees: readonly ModuleExport[]): boolean {
+    const [callee] = callees;
+    if (callee === undefined || callees.length > 1 || callee.path.length > 0) return false;
+    return this.#flow.makers(args[0] ?? []).some(({ specifier }) => specifier !== callee.specifier);
+  }
+
+  #addEscape(site: Site, terms: readonly Term[]): void {
+    const wholePackages = this.#flow.origins(terms).filter(({ path, isIndirect }) => path.length === 0 && !isIndirect);
+    this.#add(site, wholePackages, { kind: "escape" });
+  }
+
+  #add({ text, start, within }: Site, origins: readonly ModuleExport[], own: Partial<PackageAccess>): void {
+    const source = this.#index.file;
+    const shared = { kind: "call", name: "", result: "dropped", hasTarget: false, text, start, source } as const;
+    for (const origin of origins) {
+      if (origin.specifier !== "")
+        this.#accesses.push({ ...shared, ...origin, runs: this.#graph.runsOf(within), ...own });
+    }
+  }
 }
 
 /** Returns what a call of an unknown function may keep: the element of a collection, or the result of a loader. */
@@ -148,8 +191,13 @@ function keptBy({ name, args }: CallSite, flow: ValueFlow, runsOf: (callable: Ca
   return loaders.flatMap(({ result }) => termsOf(result));
 }
 
-/** Finds where each function runs, and the functions whose result is `ignored`. */
-function callGraph(files: readonly SourceIndex[], calls: readonly CallSite[], flow: ValueFlow) {
+interface CallGraph {
+  runsOf(callable: Callable): Runs;
+  /** The functions whose result a caller drops. */
+  readonly ignored: ReadonlySet<Callable>;
+}
+
+function callGraph(files: readonly SourceIndex[], calls: readonly CallSite[], flow: ValueFlow): CallGraph {
   const callerToCallees = new Map<Callable, Callable[]>();
   const ignored = new Set<Callable>();
   const sent = { task: [] as Callable[], either: [] as Callable[] };

@@ -19,6 +19,7 @@ import { hintOf } from "../graph/capture-error.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
+import { sentinelOf } from "../graph/package-references.js";
 import { isNative } from "../inspector/reflection.js";
 import { exportUsedBySetup } from "../modules/exported-objects.js";
 import { foreignPath, globalPath, globalRoot } from "../modules/globals.js";
@@ -173,7 +174,7 @@ export class GraphEncoder {
   #expandObject(node: GraphNode, value: object): void {
     const exported =
       prototypeOwner(value) === undefined
-        ? (exportUsedBySetup(value, this.#run.options) ?? this.#run.packages.sentinelOf(value))
+        ? (exportUsedBySetup(value, this.#run.options) ?? sentinelOf(this.#run.packages, value))
         : undefined;
     if (exported !== undefined) {
       this.#run.describeAsModule(node, exported);

@@ -11,6 +11,7 @@ import type { Addition, CaptureRun } from "../graph/capture-run.js";
 import type { Binding, FunctionCapture, VariableScope } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
+import { nameOfModule } from "../graph/package-references.js";
 import { readVariable } from "../inspector/reflection.js";
 import { scriptPath } from "../inspector/scripts.js";
 import { isGlobalName } from "../modules/globals.js";
@@ -223,7 +224,7 @@ function valueToSerialize(
   const isKnown = isReferent(value) && typeof value !== "symbol" && run.options.known(value) !== undefined;
   const imported = found.isTop && !isKnown ? script?.code.importTable.names.get(name) : undefined;
   if (imported !== undefined && script !== undefined) {
-    const specifier = run.packages.nameOfModule(imported, script.url);
+    const specifier = nameOfModule(run.packages, imported, script.url);
     const ref = specifier === undefined ? undefined : { specifier, file: script.url, path: imported.path };
     if (ref !== undefined && !imported.isModule) {
       const path = ref.path.join() === "default" ? memberPath({ ...ref, path: [] }, "default", value) : ref.path;

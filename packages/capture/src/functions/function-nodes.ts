@@ -11,9 +11,11 @@ import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { ClassOutline } from "../factories/class-source.js";
 import { classOutline } from "../factories/class-source.js";
 import type { CaptureRun } from "../graph/capture-run.js";
+import { checkForAdditions, checkForHiddenState } from "../graph/copied-classes.js";
 import { type FunctionCapture, hasOwnName } from "../graph/function-capture.js";
 import type { GraphNode, Link } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
+import { exportOf, isImported } from "../graph/package-references.js";
 import { boundParts } from "../inspector/bound-functions.js";
 import { cachedUrl, urlOf } from "../inspector/function-urls.js";
 import { isNative } from "../inspector/reflection.js";
@@ -106,13 +108,13 @@ export class FunctionCapturer {
 
   /** Serializes Node's built-in functions and package exports by reference. */
   #expandReference(node: GraphNode, fn: Function, url: string): boolean {
-    if (!url.startsWith("node:") && !this.#run.packages.isImported(fn, url)) return false;
+    if (!url.startsWith("node:") && !isImported(this.#run.packages, fn, url)) return false;
     const path = url.startsWith("node:") ? globalPath(fn, true) : undefined;
     if (path !== undefined) {
       node.description = { kind: NODE.global, strings: path };
       return true;
     }
-    const ref = url.startsWith("node:") ? builtinRef(fn) : this.#run.packages.exportOf(fn, url);
+    const ref = url.startsWith("node:") ? builtinRef(fn) : exportOf(this.#run.packages, fn, url);
     if (ref !== undefined) {
       this.#run.describeAsModule(node, ref);
       return true;
@@ -141,7 +143,7 @@ export class FunctionCapturer {
     const url = this.urlOf(fn);
     return (
       url.startsWith("node:") ||
-      (this.#run.packages.isImported(fn, url) && this.#run.packages.exportOf(fn, url) !== undefined)
+      (isImported(this.#run.packages, fn, url) && exportOf(this.#run.packages, fn, url) !== undefined)
     );
   }
 
@@ -250,7 +252,14 @@ export class FunctionCapturer {
     node.hard = [constructor];
     node.description = { kind: NODE.prototypeOf, slots: [constructor] };
     if (this.#isReferenceNow(constructor)) {
-      this.#run.packages.checkForAdditions(prototype, constructor, this.urlOf(constructor), false, this.#run.inspector);
+      checkForAdditions(
+        this.#run.packages,
+        prototype,
+        constructor,
+        this.urlOf(constructor),
+        false,
+        this.#run.inspector,
+      );
       return;
     }
     const analysis = analyzeFunction(functionToString.call(constructor));
@@ -297,9 +306,10 @@ export class FunctionCapturer {
     this.#rejectBuiltinInstance(node, prototype);
     const { constructor } = prototype;
     if (typeof constructor === "function" && this.isByReference(constructor)) {
-      this.#run.packages.checkForHiddenState(node.value as object, constructor);
+      checkForHiddenState(this.#run.packages, node.value as object, constructor);
       if (constructor.prototype === prototype && this.#run.graph.get(constructor)?.description === undefined)
-        this.#run.packages.checkForAdditions(
+        checkForAdditions(
+          this.#run.packages,
           prototype,
           constructor,
           this.urlOf(constructor),
@@ -325,7 +335,9 @@ export class FunctionCapturer {
   #referToSymbols(node: GraphNode, constructor: Function): void {
     const url = this.urlOf(constructor);
     const ref =
-      isPackageFile(url) && this.isByReference(constructor) ? this.#run.packages.exportOf(constructor, url) : undefined;
+      isPackageFile(url) && this.isByReference(constructor)
+        ? exportOf(this.#run.packages, constructor, url)
+        : undefined;
     if (ref === undefined) return;
     searchForSentinels(constructor, url, this.#run.inspector);
     for (const [symbol, found] of symbolRefs(node.value as object, constructor, ref))

@@ -9,38 +9,21 @@
  *    not exported. The encoder that meets the instance calls `requestPackage`.
  * 3. It is an ES module in one of Yarn's archives, which executors cannot require.
  *
- * A single class is copied if it keeps the state of its instances in a WeakMap, or if its package added methods to it
- * when it was first used, so that a fresh load lacks them.
+ * Cases 1 and 2 do not apply to a package that `vc.setup` uses, and case 1 not to one in the option `unconfiguredPackages`.
+ * copied-classes.ts chooses single classes. package-references.ts names what is not copied.
  *
- * Cases 1 and 2 do not apply to a package that `vc.setup` uses, or whose copy has failed before. Case 1 does not apply to one
- * in the option `unconfiguredPackages`. An imported package can be chosen for copying in the middle of any capture, which
- * then starts again. It stays copied for the rest of the process, unless its copy fails.
+ * A choice lasts for the rest of the process. It can be made in the middle of a capture, which then starts again:
+ *
+ *     imported --choose--> chosen --a capture succeeds--> works
+ *                            |
+ *                            +--a capture fails, and succeeds with an import--> fails (imported from now on)
  */
 
-import { isBuiltin } from "node:module";
 import type { CaptureOptions } from "@volley/engine/closure/types.js";
-import { hasExternalState } from "@volley/engine/columnar/values/row-classes.js";
-import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import type { Inspector } from "../inspector/inspector.js";
-import { isNative } from "../inspector/reflection.js";
-import { scriptByUrl, scriptPath } from "../inspector/scripts.js";
-import { isAddedByLoading } from "../modules/loaded-additions.js";
-import {
-  entryRef,
-  importedRef,
-  type ModuleRef,
-  nearestPackage,
-  packageDirectory,
-  packageRef,
-  packageRoot,
-  requirableSpecifier,
-} from "../modules/module-refs.js";
-import { innerClassRef } from "../modules/package-classes.js";
+import { scriptPath } from "../inspector/scripts.js";
+import { nearestPackage, packageRoot } from "../modules/module-refs.js";
 import { nameOfPackage } from "../modules/package-dependencies.js";
-import { packageSymbolRef } from "../modules/package-symbols.js";
-import { sentinelRef } from "../modules/sentinels.js";
-import type { ModuleLoad } from "../source/import-table.js";
 
 /** All that the encoders know about the analysis of the program, which `configuration/` implements. */
 export interface PackageConfiguration {
@@ -59,20 +42,18 @@ type PackageOrClass = string | Function;
 /** Thrown to start a capture again, after something has been chosen for copying. */
 class Restart extends Error {}
 
-/** A copy is `chosen` until a capture with it has ended. What has no entry is imported. */
-const copies = new Map<PackageOrClass, "chosen" | "works" | "fails">();
-/** The member counts of package prototypes that have been verified as unmodified. */
-const prototypeToCount = new WeakMap<object, number>();
+/** What has no entry is imported. */
+const choices = new Map<PackageOrClass, "chosen" | "works" | "fails">();
 
 export class CopiedPackages {
+  readonly configuration: PackageConfiguration;
   readonly #options: CaptureOptions;
-  readonly #configuration: PackageConfiguration;
   /** What the current attempt copies. */
   readonly #used = new Set<PackageOrClass>();
 
   constructor(options: CaptureOptions, configuration: PackageConfiguration) {
     this.#options = options;
-    this.#configuration = configuration;
+    this.configuration = configuration;
   }
 
   /** Runs a capture, and runs it again whenever a decision changes. */
@@ -108,61 +89,28 @@ export class CopiedPackages {
 
   /** Whether a package is imported, and could still be chosen for copying. */
   canCopy(root: string): boolean {
-    return !copies.has(root) && !this.#isUsedBySetup(root);
+    return !choices.has(root) && !this.#isUsedBySetup(root);
   }
 
   /** Chooses packages or classes for copying, and starts the capture again. */
   restartWith(chosen: Iterable<PackageOrClass>): never {
-    for (const what of chosen) {
-      if (!copies.has(what)) copies.set(what, "chosen");
-    }
+    for (const what of chosen) this.choose(what);
     throw new Restart();
   }
 
-  /** Whether a function belongs to a package, and neither it nor the package is copied. */
-  isImported(fn: Function, url: string): boolean {
-    return isPackageFile(url) && !this.#copiesPackage(packageRoot(scriptPath(url))) && !this.#copies(fn);
+  /** Chooses something that this attempt has not encoded yet. What has been chosen before keeps its state. */
+  choose(what: PackageOrClass): void {
+    if (!this.wasChosen(what)) choices.set(what, "chosen");
+  }
+
+  /** It is also true if the copy has failed since. */
+  wasChosen(what: PackageOrClass): boolean {
+    return choices.has(what);
   }
 
   /** Whether a package's class is copied. It must then be copied everywhere in the closure. */
   copiesClass(value: unknown): boolean {
-    return typeof value === "function" && this.#copies(value);
-  }
-
-  /** Returns the specifier to require for an import in a user file, or undefined if the module is copied. */
-  nameOfModule(load: ModuleLoad, fromUrl: string): string | undefined {
-    const name = requirableSpecifier(load, fromUrl);
-    if (name === undefined || isBuiltin(name)) return name;
-    const root = packageDirectory(load.specifier, scriptPath(fromUrl));
-    return root !== undefined && this.#copiesPackage(root) ? undefined : name;
-  }
-
-  /** Returns a reference to a package's function, unless its package or class is copied. */
-  exportOf(fn: Function, url: string): ModuleRef | undefined {
-    const ref = packageRef(fn, url) ?? entryRef(fn) ?? innerClassRef(fn, url) ?? this.sentinelOf(fn);
-    if (ref !== undefined && this.#copies(packageRoot(ref.file))) return undefined;
-    return ref?.owner !== undefined && this.#copies(ref.owner) ? undefined : ref;
-  }
-
-  /** Returns a reference to a value that a package compares by identity, unless the package is copied. */
-  sentinelOf(value: object | symbol): ModuleRef | undefined {
-    const ref = (typeof value === "symbol" ? this.#symbolRef(value) : undefined) ?? sentinelRef(value);
-    return ref === undefined || this.#copies(packageRoot(ref.specifier)) ? undefined : ref;
-  }
-
-  /** Returns a reference to a class that the program can import, unless it or its package is copied. */
-  publicClass(fn: Function): ModuleRef | undefined {
-    this.#configuration.recordEntryFiles();
-    const ref = entryRef(fn);
-    return ref === undefined || this.#copies(fn) || this.#copiesPackage(packageRoot(ref.file)) ? undefined : ref;
-  }
-
-  /** Returns a reference to a package class that matches a freshly loaded one, except for additions made on first use. */
-  namedClass(fn: Function, url: string): ModuleRef | undefined {
-    if (!isPackageFile(url)) return undefined;
-    this.#configuration.recordEntryFiles();
-    const ref = packageRef(fn, url) ?? entryRef(fn) ?? importedRef(fn, url);
-    return ref === undefined || this.#copiesPackage(packageRoot(ref.file)) ? undefined : ref;
+    return typeof value === "function" && this.copies(value);
   }
 
   /** Starts the capture again with a copy of this file's package. Returns only if that is not possible. */
@@ -171,67 +119,22 @@ export class CopiedPackages {
     if (this.canCopy(root)) this.restartWith([root]);
   }
 
-  /**
-   * Copies a class that keeps instance state in a WeakMap, along with its subclasses, because the executor's WeakMap would
-   * have no entry for this instance.
-   */
-  checkForHiddenState(instance: object, constructor: Function): void {
-    const chain: Function[] = [];
-    for (let one: unknown = constructor; typeof one === "function" && !isNative(one); one = Object.getPrototypeOf(one))
-      chain.push(one);
-    const last = chain.findLastIndex((one) => hasExternalState(instance, one));
-    const imported = chain.slice(0, last + 1).filter((one) => !copies.has(one));
-    if (imported.length > 0) this.restartWith(imported);
+  /** Chooses a package if the program has certainly configured it, and returns whether it is copied. */
+  decideOn(root: string): boolean {
+    this.configuration.recordEntryFiles();
+    if (this.canCopy(root) && !this.needsNoConfiguration(root) && this.configuration.isConfigured(root))
+      this.choose(root);
+    return this.copies(root);
   }
 
-  /**
-   * Copies a class to which another file added methods when it was first used or extended. A fresh process would lack those
-   * methods, unless loading the package adds them. `isOpen` means that the class has not been encoded yet, so the capture need
-   * not start again.
-   */
-  checkForAdditions(
-    prototype: object,
-    constructor: Function,
-    url: string,
-    isOpen: boolean,
-    inspector: Inspector,
-  ): void {
-    const descriptors = Object.values(Object.getOwnPropertyDescriptors(prototype));
-    if (!isPackageFile(url) || prototypeToCount.get(prototype) === descriptors.length) return;
-    const source = scriptByUrl(url)?.source ?? "";
-    const isElsewhere = (fn: unknown): boolean =>
-      typeof fn === "function" &&
-      !isNative(fn) &&
-      !source.includes(Function.prototype.toString.call(fn)) &&
-      !isAddedByLoading(fn, url, inspector);
-    const hasAdditions =
-      source !== "" && descriptors.some(({ value, get, set }) => [value, get, set].some(isElsewhere));
-    if (!hasAdditions || copies.has(constructor)) prototypeToCount.set(prototype, descriptors.length);
-    else if (isOpen) copies.set(constructor, "chosen");
-    else this.restartWith([constructor]);
-  }
-
-  #symbolRef(symbol: symbol): ModuleRef | undefined {
-    // This also lists the ES modules that are loaded.
-    this.#configuration.recordEntryFiles();
-    return packageSymbolRef(symbol);
-  }
-
-  /** A change that the analysis only suspects leads to a copy later, when the finished graph is checked. */
-  #copiesPackage(root: string): boolean {
-    this.#configuration.recordEntryFiles();
-    if (this.canCopy(root) && !this.needsNoConfiguration(root) && this.#configuration.isConfigured(root))
-      copies.set(root, "chosen");
-    return this.#copies(root);
-  }
-
-  #copies(what: PackageOrClass): boolean {
+  /** Whether something is copied by the choices so far. If so, the result of this attempt settles that choice. */
+  copies(what: PackageOrClass): boolean {
     if (typeof what === "string") {
       // Yarn's Plug'n'Play: `require` does not find what an ES module in an archive imports.
       if (/\.zip[\\/]/.test(what) && nearestPackage(`${what}x`)?.["type"] === "module") return true;
       if (this.#isUsedBySetup(what)) return false;
     }
-    const state = copies.get(what);
+    const state = choices.get(what);
     if (state !== "chosen" && state !== "works") return false;
     this.#used.add(what);
     return true;
@@ -241,7 +144,10 @@ export class CopiedPackages {
     return this.#options.isSetup === true || this.#options.setups?.packages.has(root) === true;
   }
 
-  /** A package's state may be unserializable. It is then imported, which the checks reject if it is configured. */
+  /**
+   * A copy fails if its package holds something that cannot be sent, such as a socket. The package is then imported, which
+   * `checkPackages` refuses if it is configured.
+   */
   #retryWithImports<T>(capture: () => T, originalError: VolleyError): T {
     const failed = this.#settle("fails");
     if (failed.length === 0) throw originalError;
@@ -249,14 +155,14 @@ export class CopiedPackages {
       return this.withRestarts(capture);
     } catch (error) {
       // The packages did not cause the failure.
-      for (const what of failed) copies.set(what, "chosen");
+      for (const what of failed) choices.set(what, "chosen");
       throw error;
     }
   }
 
   #settle(state: "works" | "fails"): PackageOrClass[] {
-    const chosen = [...this.#used].filter((what) => copies.get(what) === "chosen");
-    for (const what of chosen) copies.set(what, state);
+    const chosen = [...this.#used].filter((what) => choices.get(what) === "chosen");
+    for (const what of chosen) choices.set(what, state);
     return chosen;
   }
 }

@@ -4,13 +4,14 @@ import { enumClassOf, enumNameOf } from "@volley/engine/lib/values/enum-members.
 import { isReference } from "@volley/engine/lib/values/plain-object.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
+import { publicClass } from "../graph/package-references.js";
 
 /** Returns false if the value is no such member. */
 export function describeEnumMember(run: CaptureRun, node: GraphNode, value: object, prototype: object): boolean {
   const owner = enumClassOf(prototype)?.owner;
   const name = enumNameOf(value, prototype);
   if (owner === undefined || name === undefined) return false;
-  const ref = run.packages.publicClass(owner);
+  const ref = publicClass(run.packages, owner);
   if (ref === undefined) return false;
   run.describeAsModule(node, { ...ref, path: [...ref.path, name] });
   const keys = new Set<string>();

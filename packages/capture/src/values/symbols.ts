@@ -7,6 +7,7 @@ import { wellKnownSymbol } from "@volley/engine/closure/global-paths.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
+import { sentinelOf } from "../graph/package-references.js";
 import { memoizePerCapture } from "../inspector/capture-memo.js";
 import type { ModuleRef } from "../modules/module-refs.js";
 
@@ -30,7 +31,7 @@ const symbolToRef = memoizePerCapture(() => {
 
 export function expandSymbol(run: CaptureRun, node: GraphNode, symbol: symbol): void {
   const copy = symbolNode(symbol);
-  const ref = copy.kind === NODE.symbol ? (symbolToRef().get(symbol) ?? run.packages.sentinelOf(symbol)) : undefined;
+  const ref = copy.kind === NODE.symbol ? (symbolToRef().get(symbol) ?? sentinelOf(run.packages, symbol)) : undefined;
   if (ref === undefined) node.description = copy;
   else run.describeAsModule(node, ref);
 }

@@ -7,6 +7,7 @@ import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { zodRegistry } from "@volley/engine/closure/zod-schemas.js";
 import type { CaptureRun } from "../graph/capture-run.js";
 import type { GraphNode } from "../graph/graph.js";
+import { namedClass } from "../graph/package-references.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { entryRef, exportsOfFile, type ModuleRef } from "../modules/module-refs.js";
 
@@ -25,7 +26,7 @@ export function captureZodSchema(run: CaptureRun, node: GraphNode, value: object
   const internals = internalsOf(value);
   if (internals === undefined) return false;
   const { constr, def, bag, check } = internals;
-  const ref = run.packages.namedClass(constr, urlOf(run, constr));
+  const ref = namedClass(run.packages, constr, urlOf(run, constr));
   if (ref === undefined) return false;
   const schemaClass = run.graph.addSynthetic(run.moduleDescription(ref), node, { kind: "silent" });
   run.graph.reach(def, node, { kind: "silent" });

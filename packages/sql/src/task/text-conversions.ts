@@ -44,50 +44,79 @@ export interface ScalarConversion {
   readonly isInferred: boolean;
 }
 
+/** How one column is read and converted. */
+interface TextConversion {
+  /** The type that the reader returns. */
+  readonly read: SqlType;
+  /** The SQL that converts it, and fails for a value that would change. */
+  readonly sql: string;
+  readonly check: TextCheck | undefined;
+  readonly scalar: ScalarConversion | undefined;
+}
+
 /** Returns the columns that the reader is to return, and the SQL that checks those whose type has changed. */
 export function textConversions(
   stored: readonly TableColumn[],
-  { isInferred, formats, columnFormats = [], quotedNull, exactIds = [] }: TextSyntax,
+  syntax: TextSyntax,
 ): { columns: TableColumn[]; conversions: Conversions; checks: TextCheck[]; scalars: Map<string, ScalarConversion> } {
   const conversions = new Map<string, string>();
   const checks: TextCheck[] = [];
   const scalars = new Map<string, ScalarConversion>();
-  const nameToFormat = new Map(columnFormats);
+  const nameToFormat = new Map(syntax.columnFormats);
   const columns = stored.map(({ name, type }) => {
-    const own = nameToFormat.get(name);
-    const format = typeof own === "string" ? own : formats[type.id];
-    // DuckDB's reader applies a format to the dates inside a list.
-    const isChecked = (scalar: SqlType) =>
-      scalar.id === "BLOB" ||
-      (canBeMisread(scalar) && (own !== undefined || formats[scalar.id] === format) && !exactIds.includes(scalar.id));
-    const asText = withText(type, isChecked);
-    const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
-    if (read.sql === type.sql) return { name, type };
-    const field = quotedNull === undefined ? quoteName(name) : `nullif(${quoteName(name)}, ${quoteString(quotedNull)})`;
-    const text = typeof own === "object" ? plainNumber(field, own) : `CAST(${field} AS ${asText.sql})`;
-    const test = anyScalar(text, asText, type, (value, _, scalar) => {
-      if (scalar.id === "BLOB") return `${value} IS NOT NULL AND try(from_base64(${value})) IS NULL`;
-      return format === undefined ? isMisread(value, scalar, isInferred) : isMisreadInFormat(value, scalar, format);
-    });
-    const value = format === undefined ? decodedBytes(text, type) : parsedTime(text, type, format);
-    // The usual column is a scalar, which then is cast only once.
-    if (format === undefined && canBeMisread(type)) {
-      const scalar = { text, type, isInferred };
-      scalars.set(name, scalar);
-      const exact =
-        own === undefined
-          ? checkedValue(scalar, quoteString(misreadPrefix(name)))
-          : `${convertedList([[name, scalar]])}[1]`;
-      conversions.set(name, exact);
-    } else {
-      const fail = failure(quoteString(misreadPrefix(name)), `CAST(${field} AS VARCHAR)`, type, format);
-      conversions.set(name, test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`);
-    }
-    if (test !== undefined)
-      checks.push({ name, type, text, asText, hasFormat: format !== undefined, isInferred, test });
-    return { name, type: read };
+    const conversion = conversionOf(name, type, nameToFormat.get(name), syntax);
+    if (conversion === undefined) return { name, type };
+    conversions.set(name, conversion.sql);
+    if (conversion.check !== undefined) checks.push(conversion.check);
+    if (conversion.scalar !== undefined) scalars.set(name, conversion.scalar);
+    return { name, type: conversion.read };
   });
   return { columns, conversions, checks, scalars };
+}
+
+/**
+ * For example, DuckDB reads `1.5` in an INTEGER column as 2, so that column is read as VARCHAR, and its SQL fails for 1.5. A
+ * `STRUCT(id INTEGER, name VARCHAR)` is read as `STRUCT(id VARCHAR, name VARCHAR)`. `own` is the column's own format: that of
+ * `strptime`, or that of numbers such as `1.234,50`. Returns undefined if the reader can be trusted with the column.
+ */
+function conversionOf(
+  name: string,
+  type: SqlType,
+  own: string | NumberFormat | undefined,
+  { isInferred, formats, quotedNull, exactIds = [] }: TextSyntax,
+): TextConversion | undefined {
+  const format = typeof own === "string" ? own : formats[type.id];
+  // The dates inside a list are left to the reader if they have a format, because only the reader applies it there.
+  const hasOurFormat = (scalar: SqlType) => own !== undefined || formats[scalar.id] === format;
+  const isChecked = (scalar: SqlType) =>
+    scalar.id === "BLOB" || (canBeMisread(scalar) && hasOurFormat(scalar) && !exactIds.includes(scalar.id));
+  const asText = withText(type, isChecked);
+  const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
+  if (read.sql === type.sql) return undefined;
+
+  const field = quotedNull === undefined ? quoteName(name) : `nullif(${quoteName(name)}, ${quoteString(quotedNull)})`;
+  const text = typeof own === "object" ? plainNumber(field, own) : `CAST(${field} AS ${asText.sql})`;
+  const test = anyScalar(text, asText, type, (value, _, scalar) => wouldChange(value, scalar, format, isInferred));
+  const hasFormat = format !== undefined;
+  const check = test === undefined ? undefined : { name, type, text, asText, hasFormat, isInferred, test };
+  const prefix = quoteString(misreadPrefix(name));
+  // The usual column is a scalar without a format. Its SQL casts once, instead of testing and then casting.
+  if (!hasFormat && canBeMisread(type)) {
+    const scalar = { text, type, isInferred };
+    // The text of a formatted number is costly, and a lambda evaluates it only once.
+    const sql = own === undefined ? checkedValue(scalar, prefix) : `${convertedList([[name, scalar]])}[1]`;
+    return { read, sql, check, scalar };
+  }
+  const value = hasFormat ? parsedTime(text, type, format) : decodedBytes(text, type);
+  const fail = failure(prefix, `CAST(${field} AS VARCHAR)`, type, format);
+  const sql = test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`;
+  return { read, sql, check, scalar: undefined };
+}
+
+/** Returns the condition under which the text `value` is no exact value of the scalar type. */
+function wouldChange(value: string, type: SqlType, format: string | undefined, isInferred: boolean) {
+  if (type.id === "BLOB") return `${value} IS NOT NULL AND try(from_base64(${value})) IS NULL`;
+  return format === undefined ? isMisread(value, type, isInferred) : isMisreadInFormat(value, type, format);
 }
 
 /** Returns the SQL of a list of the values of columns that have one type. Each text is evaluated once. */

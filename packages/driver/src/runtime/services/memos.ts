@@ -18,7 +18,7 @@ import {
   RESULTS_DIRECTORY,
 } from "@volley/storage/memo-file.js";
 import { HttpError } from "../../net/http-error.js";
-import type { Requester } from "./rate-limits.js";
+import type { Requester } from "./permit-grid.js";
 
 type MemoRequest = Extract<CallsRequest["request"], { memoId: number }>;
 
