@@ -45,6 +45,34 @@ describe("a timeout", () => {
     });
   });
 
+  it("names the whole row, although the function has got only the columns that it reads", async () => {
+    const users = [3, 0].map((id) => ({ id, name: `user ${id}`, password: "hunter2" }));
+    const cached = vc
+      .range(0, 2, 1, 1)
+      .map((at) => users[at]!)
+      .cache();
+    await cached.count();
+    const timedOut = { code: "TASK_TIMEOUT", details: { record: '{ id: 0, name: "user 0", password: [hidden] }' } };
+    await Promise.all(
+      [vc.parallelize(users, 1), cached].map((rows) =>
+        expect(rows.map(({ id }) => oddPart(id)).sum()).rejects.toMatchObject(timedOut),
+      ),
+    );
+  });
+
+  it("names the position of a record, and the line of which a function reads one field", async () => {
+    const inputFile = join(directory, "ids.csv");
+    writeFileSync(inputFile, "name,id\na,3\nb,0\n");
+    const records = vc.csvFile(inputFile, { minPartitions: 1 }).map(({ id }) => oddPart(Number(id)));
+    const fields = vc.textFile(inputFile, 1).map((line) => line.split(","));
+    await Promise.all([
+      expect(records.sum()).rejects.toMatchObject({ details: { inputFile, inputPosition: "byte 12" } }),
+      expect(fields.map((parts) => oddPart(Number(parts[1]))).sum()).rejects.toMatchObject({
+        details: { inputFile, record: '["b", "0"]' },
+      }),
+    ]);
+  });
+
   it("tells waiting from native code", async () => {
     const row = vc.range(0, 1, 1, 1);
     await expect(row.mapAsync(() => new Promise((resolve) => setTimeout(resolve, 60_000))).count()).rejects.toThrow(

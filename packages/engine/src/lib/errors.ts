@@ -320,6 +320,8 @@ export interface ErrorDetails {
   readonly codeFrame?: string | undefined;
   /** The file that the task was reading when a user function failed. */
   readonly inputFile?: string | undefined;
+  /** Where the record is in `inputFile`, counted from 0: `byte 120` in CSV or JSON, and `row 7` in Parquet or Arrow. */
+  readonly inputPosition?: string | undefined;
   /** For captures: the variable and the path to the value, e.g. `cfg.db.socket`. */
   readonly variable?: string | undefined;
   /** The path from the variable to the value that cannot be serialized. */

@@ -25,6 +25,7 @@ import { BATCH_FUNCTIONS } from "./partitions/batch-functions.js";
 import { ArrayPool } from "./rows/array-pool.js";
 import type { Rows } from "./stealing/chunk-worker.js";
 import type { RowRun } from "./stealing/row-run.js";
+import type { InputPosition } from "./task/input-position.js";
 import { RowFailure } from "./task/row-failure.js";
 import type { TaskIo } from "./task/task-io.js";
 import type { ChainSpec, StealingSpec, TaskInput } from "./task/task-spec.js";
@@ -92,9 +93,9 @@ export class TaskRuntime {
   }
 
   /** Returns the error to report for something that was thrown at an error site of a pipeline. */
-  failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown): unknown {
+  failed(error: unknown, pipeline: RunningPipeline, site: number, record: unknown, position?: InputPosition): unknown {
     const at = site === 0 ? undefined : pipeline.firstSite + site - 1;
     if (RowFailure.is(error)) return userFailure(error.error, this.io, at, error.row, error.details);
-    return userFailure(error, this.io, at, record);
+    return userFailure(error, this.io, at, record, {}, position ?? pipeline.chunk?.run.inputPosition);
   }
 }

@@ -75,6 +75,7 @@ const DetailsSchema = z.strictObject({
   attempt: count.optional(),
   record: shortString.optional(),
   inputFile: shortString.optional(),
+  inputPosition: shortString.optional(),
   isPermanent: z.boolean().optional(),
   isUserCrash: z.boolean().optional(),
   cutOffRows: shortString.optional(),
@@ -319,6 +320,7 @@ const ThreadStackSchema = z.strictObject({
   frames: z.array(shortString).max(STACK_FRAMES_MAX),
   record: shortString.optional(),
   inputFile: shortString.optional(),
+  inputPosition: shortString.optional(),
   rowsDone: count,
 });
 /** Has an entry for each thread that works for the task. A profile covers the time since the previous one. */

@@ -187,12 +187,13 @@ function bytesOf({ batch: { ends }, from, until }: Range): number {
   return (ends[until - 1] ?? 0) - (ends[from - 1] ?? 0) + (until - from) * ends.BYTES_PER_ELEMENT;
 }
 
-function rowsOf({ batch: { bytes, ends, inputFile }, from, until }: Range): EncodedRows {
+function rowsOf({ batch: { bytes, ends, inputFile, inputPositions }, from, until }: Range): EncodedRows {
   const start = ends[from - 1] ?? 0;
   return {
     bytes: bytes.slice(start, ends[until - 1]),
     ends: ends.slice(from, until).map((end) => end - start),
     inputFile,
+    inputPositions: inputPositions && { ...inputPositions, offsets: inputPositions.offsets.slice(from, until) },
   };
 }
 

@@ -1,6 +1,7 @@
 /** Reads the stack or the profile of a running task, without the help of its threads, which may be in an endless loop. */
 
 import type { Debugger, Profiler } from "node:inspector";
+import { isOwnFile } from "@volley/engine/lib/call-sites/call-site.js";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import { RUNNING_TASK_IO } from "@volley/engine/lib/task-warnings.js";
 import { STACK_FRAMES_MAX } from "@volley/engine/wire/limits.js";
@@ -9,7 +10,7 @@ import type { SlotPool } from "../pool/slot-pool.js";
 import type { SlotThread } from "../pool/slot-thread.js";
 import { isDebugged } from "../shared/debugging.js";
 import { callNodesOf, STAGE_FILE, TAKE_PROFILE } from "../slot/task-profiler.js";
-import { pausedRow } from "./paused-row.js";
+import { type PausedRow, pausedRow } from "./paused-row.js";
 import { ThreadSession } from "./thread-session.js";
 
 /** Below the limit of the wire schema. */
@@ -62,10 +63,34 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
   };
   if (callFrames.every((frame) => urlOf(frame).startsWith("node:")))
     return { ...position, state: thread.isInNativeCall ? "native" : "waiting", frames: [] };
-  const stage = callFrames.find((frame) => urlOf(frame) === STAGE_FILE);
-  const record = stage && (await pausedRow(session, stage));
+  const row = await rowOf(session, callFrames, urlOf);
   const frames = callFrames.slice(0, STACK_FRAMES_MAX).map((frame) => formatFrame(frame, urlOf(frame)));
-  return { ...position, state: "running", frames, record: record?.slice(0, TEXT_LENGTH_MAX) ?? position.record };
+  return {
+    state: "running",
+    frames,
+    record: row?.record?.slice(0, TEXT_LENGTH_MAX) ?? position.record,
+    inputFile: row?.inputFile?.slice(-TEXT_LENGTH_MAX) ?? position.inputFile,
+    inputPosition: row?.inputPosition,
+  };
+}
+
+/** Returns the row of the innermost pipeline. */
+async function rowOf(
+  session: ThreadSession,
+  frames: readonly Debugger.CallFrame[],
+  urlOf: (frame: Debugger.CallFrame) => string,
+): Promise<PausedRow | undefined> {
+  const depth = frames.findIndex((frame) => urlOf(frame) === STAGE_FILE);
+  if (depth < 0) return undefined;
+  const mayDecode = !frames.slice(0, depth).some((frame) => isOwnFile(urlOf(frame)));
+  // A pipeline may call a function through a wrapper of its own, whose frame does not have the row.
+  const { scriptId } = (frames[depth] as Debugger.CallFrame).location;
+  for (const frame of frames.slice(depth)) {
+    if (frame.location.scriptId !== scriptId) break;
+    const row = await pausedRow(session, frame, mayDecode);
+    if (row !== undefined) return row;
+  }
+  return undefined;
 }
 
 function formatFrame({ functionName, location }: Debugger.CallFrame, url: string): string {

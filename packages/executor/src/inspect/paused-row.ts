@@ -1,36 +1,47 @@
 /**
  * Reads the current row from the frame of a paused stage. The stage's error handlers (see `Scope.handler` in the compiler)
  * have an expression for the row of each site, and keep its variables alive in optimized code. The task may continue, so
- * nothing here may have a side effect in its thread.
+ * nothing here may run the user's code or change what it sees.
  */
 
 import type { Debugger, Runtime } from "node:inspector";
+import { hideCredentials } from "@volley/engine/lib/text/credentials.js";
+import { type InputPosition, positionDetails } from "@volley/engine/runtime/task/input-position.js";
+import type { ThreadStack } from "@volley/engine/wire/messages.js";
 import type { ThreadSession } from "./thread-session.js";
 
-const HANDLER = /t\.failed\(error, p, \$s, (.*undefined)\);/g;
+const HANDLER = /t\.failed\(error, p, \$s, (.*undefined)(?:, (.*))?\);/g;
+const POSITION_IN_CHUNK = "p.chunk?.run.inputPosition";
 const TEXT_LENGTH_MAX = 200;
 
-/** Returns undefined if the running operator has no single row, as with `mapPartitions`. */
-export async function pausedRow(session: ThreadSession, frame: Debugger.CallFrame): Promise<string | undefined> {
-  const evaluate = async (expression: string) => {
-    const params = {
-      callFrameId: frame.callFrameId,
-      expression,
-      generatePreview: true,
-      throwOnSideEffect: true,
-      silent: true,
-    };
+export type PausedRow = Pick<ThreadStack, "record" | "inputFile" | "inputPosition">;
+
+/**
+ * Returns undefined if the running operator has no single row, as with `mapPartitions`.
+ *
+ * @param mayDecode whether Volley's decoders and readers are at rest. A row of which the function has got only some columns
+ * must be decoded, and V8 counts that as a side effect, because it fills their caches.
+ */
+export async function pausedRow(
+  session: ThreadSession,
+  { callFrameId, location: { scriptId } }: Debugger.CallFrame,
+  mayDecode: boolean,
+): Promise<PausedRow | undefined> {
+  const evaluate = async (expression: string, form: "generatePreview" | "returnByValue") => {
+    const params = { callFrameId, expression, [form]: true, throwOnSideEffect: !mayDecode, silent: true };
     const reply = await session.call<Debugger.EvaluateOnCallFrameReturnType>("Debugger.evaluateOnCallFrame", params);
     return reply.exceptionDetails === undefined ? reply.result : undefined;
   };
-  const { scriptId } = frame.location;
   const { scriptSource } = await session.call<Debugger.GetScriptSourceReturnType>("Debugger.getScriptSource", {
     scriptId,
   });
   // Each handler's expression is undefined for the sites of the others.
-  for (const [, code] of scriptSource.matchAll(HANDLER)) {
-    const row = await evaluate(`((row) => typeof row === "string" ? row.slice(0, ${TEXT_LENGTH_MAX}) : row)(${code})`);
-    if (row !== undefined && row.type !== "undefined") return describe(row);
+  for (const [, rowCode, positionCode = POSITION_IN_CHUNK] of scriptSource.matchAll(HANDLER)) {
+    const shortened = `((row) => typeof row === "string" ? row.slice(0, ${TEXT_LENGTH_MAX}) : row)(${rowCode})`;
+    const row = await evaluate(shortened, "generatePreview");
+    if (row === undefined || row.type === "undefined") continue;
+    const position: InputPosition | undefined = (await evaluate(positionCode, "returnByValue"))?.value;
+    return { record: hideCredentials(describe(row)), ...(position && positionDetails(position)) };
   }
   return undefined;
 }

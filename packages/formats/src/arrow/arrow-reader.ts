@@ -82,19 +82,21 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
       );
     return batch;
   };
-  // Counting the rows of the earlier ranges takes many small reads, so it is done only for a bad record.
+  // Counting the rows of the earlier ranges takes many small reads, so it is done only for an error or a bad record.
   let rowsBeforeRange: number | undefined;
   let rowsRead = 0;
+  const locateRow = () => {
+    rowsBeforeRange ??= countRowsBefore(input, layout, range.start);
+    return { path, unit: "row", offset: rowsBeforeRange + rowsRead } as const;
+  };
+  context.showPosition?.(locateRow);
   const scan = currentScan();
   for (let batch = decoding(path, nextBatch); batch !== undefined; batch = decoding(path, nextBatch)) {
     scan.startBatch(batch.numRows);
     for (let index = 0, count = batch.numRows; index < count; index++, rowsRead++) {
       const row = build(index);
-      if (row instanceof RejectedRow) {
-        rowsBeforeRange ??= countRowsBefore(input, layout, range.start);
-        const position = { path, unit: "row", offset: rowsBeforeRange + rowsRead } as const;
-        context.badRecords.report(position, row, () => rowText(row.row));
-      } else yield row;
+      if (row instanceof RejectedRow) context.badRecords.report(locateRow(), row, () => rowText(row.row));
+      else yield row;
     }
   }
 }

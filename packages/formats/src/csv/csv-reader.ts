@@ -42,6 +42,7 @@ export const csvReader: FormatReader<CsvReadSettings> = {
         nullValueHint(reason) + formatHint(reason) + (/^expected \d+ fields/.test(reason) ? `\n${LAYOUT_ADVICE}` : "");
       const textOf = () => scanner.recordText();
       window.showProgress(range);
+      context.showPosition?.(() => scanner.position);
       while (scanner.next()) {
         // In a file with one column, a blank line is a null.
         if (scanner.isBlankLine && names.length > 1) continue;

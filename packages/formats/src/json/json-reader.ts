@@ -77,8 +77,11 @@ export const jsonReader: FormatReader<JsonSettings> = {
     const declared = requiredFields(context.type).filter(({ name }) => !isDirectoryColumn(range.file, name));
     const search = new FieldSearch(range.file, declared);
     let searched: Uint8Array | undefined;
+    let start = 0;
+    context.showPosition?.(() => window.positionOf(start));
     try {
       while (window.hasRecord()) {
+        start = window.at;
         if (window.bytes !== searched) {
           searched = window.bytes;
           if (!search.isDone) search.search(window.bytes, (from, until) => window.excerpt(from, until));
@@ -94,7 +97,6 @@ export const jsonReader: FormatReader<JsonSettings> = {
           window.extend();
           continue;
         }
-        const start = window.at;
         window.at = next;
         const damage = context.badRecords.isComplete ? window.encodingProblem(start, end) : undefined;
         const line = damage === undefined ? window.decode(start, end) : window.excerpt(start, end);

@@ -64,9 +64,11 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
     const rowsBefore = scan.rows;
     const rowCount = groups.reduce((sum, { start, end }) => sum + end - start, 0);
     scan.follow(() => (scan.rows - rowsBefore) / rowCount);
+    let offset = 0;
+    context.showPosition?.(() => ({ path: input.path, unit: "row", offset }));
     for (const { group, start, end } of groups) {
       for (const cursor of cursors) cursor.startRowGroup(group, merging);
-      for (let offset = start; offset < end; offset++) {
+      for (offset = start; offset < end; offset++) {
         if (isDeleted?.(offset) === true) {
           for (const cursor of cursors) cursor.next();
           continue;

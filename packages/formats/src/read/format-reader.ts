@@ -3,7 +3,7 @@
 import type { FileRange, InputFile, UsedParts } from "volley/extend";
 import type { ValueType, ZodSchema } from "volley/schema";
 import type { CsvFindings } from "../base/csv-findings.js";
-import type { BadRecords } from "./bad-records.js";
+import type { BadRecords, RecordPosition } from "./bad-records.js";
 
 export interface ColumnInfo {
   readonly name: string;
@@ -68,6 +68,8 @@ export interface ReadContext extends RowOptions {
   readonly usedFields?: readonly string[] | undefined;
   /** If set, the job reads no other parts of the rows. */
   readonly usedParts?: UsedParts | undefined;
+  /** Tells the task how to find the position of the row that was yielded last, which an error then names. */
+  readonly showPosition?: (locateRow: (() => RecordPosition) | undefined) => void;
 }
 
 /** Reads one format in tasks. `O` are the format's own options. */

@@ -50,7 +50,11 @@ export function readerOf({ format }: Pick<FormatSettings, "format">): FormatRead
 
 export function readContext(settings: ReadSettings, usedFields: readonly string[] | undefined, usedParts?: UsedParts) {
   const schema = settings.compilesSchema ? settings.schema && compiledSchema(settings.schema) : settings.schema;
-  return { ...settings, schema, usedFields, usedParts, badRecords: new BadRecords(settings.badRecords) };
+  const scan = currentScan();
+  const showPosition = (locateRow: typeof scan.locateRow) => {
+    scan.locateRow = locateRow;
+  };
+  return { ...settings, schema, usedFields, usedParts, showPosition, badRecords: new BadRecords(settings.badRecords) };
 }
 
 export function readPartition(

@@ -39,6 +39,7 @@ export function* readTableRanges(
     const file: DataFile = range.file;
     // Only the footer tells which rows belong to a part of a file.
     if (onlyCounts && file.rowCount !== undefined && range.length === file.size) {
+      context.showPosition(undefined);
       for (let row = 0; row < file.rowCount; row++) yield {};
       continue;
     }

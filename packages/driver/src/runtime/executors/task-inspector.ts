@@ -53,10 +53,10 @@ export class TaskInspector {
     const stacks = await this.stacksOf(taskId);
     const stack = stacks.find(({ record }) => record !== undefined) ?? stacks[0];
     if (stack === undefined) return undefined;
-    const { record, inputFile, frames } = stack;
+    const { record, inputFile, inputPosition, frames } = stack;
     const message = `it ${activityOf(stack)}`;
     const cause = { name: "Error", message, stack: [`Error: ${message}`, ...frames].join("\n") };
-    return { message, details: { record, inputFile }, ...(frames.length > 0 && { cause }) };
+    return { message, details: { record, inputFile, inputPosition }, ...(frames.length > 0 && { cause }) };
   }
 
   /** Logs a task's profile so far, which is lost if its thread has to be terminated. */

@@ -49,6 +49,12 @@ export interface InputRef {
 class Scope {
   readonly variables = new Map<string, string | undefined>();
   readonly records = new Map<number, string>();
+  /** Code for the position in a file that the records have come from. */
+  readonly position: string | undefined;
+
+  constructor(position?: string) {
+    this.position = position;
+  }
 
   declaration(): string {
     return `let ${Array.from(this.variables, ([name, init]) => (init === undefined ? name : `${name} = ${init}`)).join(", ")};`;
@@ -56,7 +62,8 @@ class Scope {
 
   handler(): string {
     const record = Array.from(this.records, ([site, code]) => `$s === ${site} ? ${code} : `).join("");
-    return `} catch (error) { throw t.failed(error, p, $s, ${record}undefined); }`;
+    const position = this.position === undefined ? "" : `, ${this.position}`;
+    return `} catch (error) { throw t.failed(error, p, $s, ${record}undefined${position}); }`;
   }
 }
 
@@ -74,6 +81,8 @@ export class FunctionBuilder {
   readonly analyzed: (owner: Owner, binding: number) => ValueInfo;
   /** For variables that hold only some columns of a row: the complete row, which is what an error should show. */
   readonly completeRecords = new Map<string, Expression>();
+  /** Code for the position of the current row in its file, while the loop over the rows of a reader is written. */
+  rowPosition: string | undefined;
   /** Statements that the current scan runs before and after the rows of each batch. */
   readonly beforeRows = new Set<string>();
   readonly afterRows = new Set<string>();
@@ -140,7 +149,7 @@ export class FunctionBuilder {
    */
   loop(head: string, body: () => void, tail?: string): void {
     const outer = this.#scope;
-    const scope = new Scope();
+    const scope = new Scope(this.rowPosition);
     this.#scope = scope;
     const lines = this.w.capture(body);
     this.#scope = outer;

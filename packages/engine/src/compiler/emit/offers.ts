@@ -10,7 +10,8 @@ export type EmitOutput = (output: Variable) => void;
 /** Writes `emitOwnRow`, behind the test whether the row is offered instead. */
 export function emitOffer(fn: FunctionBuilder, row: Expression, emitOutput: EmitOutput, emitOwnRow: () => void): void {
   const complete = substitute(row, (name) => fn.completeRecords.get(name));
-  const isOffered = fn.local(fn.fresh("isOffered"), `${ROW_RUN}.begin() && ${ROW_RUN}.offer(${codeOf(complete)})`);
+  const offered = [codeOf(complete), fn.rowPosition ?? []].flat().join(", ");
+  const isOffered = fn.local(fn.fresh("isOffered"), `${ROW_RUN}.begin() && ${ROW_RUN}.offer(${offered})`);
   const ownRow = fn.w.capture(() => fn.w.block(`if (!${isOffered})`, emitOwnRow));
   fn.w.block(`if (${ROW_RUN}.mustDrain)`, () => {
     // The sink may hold earlier rows of this batch by their indices.
@@ -22,7 +23,11 @@ export function emitOffer(fn: FunctionBuilder, row: Expression, emitOutput: Emit
 
 export function emitOutputs(fn: FunctionBuilder, loop: "for" | "for await", outputs: string, emit: EmitOutput): void {
   const output = fn.fresh("output");
+  // These outputs come from earlier rows than the one that the reader is at.
+  const { rowPosition } = fn;
+  fn.rowPosition = undefined;
   fn.loop(`${loop} (const ${output} of ${outputs})`, () => emit(variable(output)));
+  fn.rowPosition = rowPosition;
 }
 
 /**

@@ -318,7 +318,9 @@ export class OperatorEmitter<P> {
     const row = this.fresh("row");
     const { fields, parts = "all", emitRow } = this.#scan().records(variable(row));
     const used = `${JSON.stringify(fields)}, t.builtinsAreUnmodified() ? ${JSON.stringify(parts)} : "all"`;
+    this.#fn.rowPosition = `${ROW_SCAN}.locateRow?.()`;
     this.#iterateAs(row, iterable(used), emitRow);
+    this.#fn.rowPosition = undefined;
   }
 
   #iterateAs(row: string, iterable: string, next: EmitNext): void {

@@ -129,7 +129,7 @@ export class RunningChunk {
     const run = new RowRun(work.seed, chunk.position);
     // Offered rows have been counted already.
     run.calls = { failures, concurrency: chunk.concurrency, scan: unreadScan() };
-    this.outputs = task.compute(work, this.#decode(chunk), run);
+    this.outputs = task.compute(work, this.#decode(chunk, run), run);
     this.#worker = worker;
     this.#start = { ms: io.now(), idleMs: host.idleMs(), runQueueMs: host.runQueueMs(), inputFile: io.inputFile };
     io.inputFile = chunk.inputFile;
@@ -145,7 +145,7 @@ export class RunningChunk {
     return { rows: this.#rows, workMs: Math.max(0, busyMs - this.sinkMs - this.decodeMs) };
   }
 
-  *#decode({ bytes, ends }: Chunk): Generator<unknown> {
+  *#decode({ bytes, ends, inputFile: path, inputPositions }: Chunk, run: RowRun): Generator<unknown> {
     const { io, classes } = this.#worker.task;
     const decoder = new ValueDecoder(classes);
     decoder.attach(bytes);
@@ -156,6 +156,8 @@ export class RunningChunk {
       const row = decoder.decode(ends[index - 1] ?? 0, end);
       this.decodeMs += io.now() - startMs;
       this.#rows++;
+      if (path !== undefined && inputPositions !== undefined)
+        run.inputPosition = { path, unit: inputPositions.unit, offset: inputPositions.offsets[index] as number };
       yield row;
     }
   }

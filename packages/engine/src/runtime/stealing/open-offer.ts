@@ -4,6 +4,7 @@ import { decodeRows } from "../../columnar/block-reader.js";
 import { decodeValue } from "../../columnar/values/value-codec.js";
 import { Findings, warnOnce } from "../../lib/task-warnings.js";
 import { type CallFailures, replayCalls } from "../calls/call-failures.js";
+import type { InputPosition } from "../task/input-position.js";
 import type { AccumulatorUpdate } from "../task/task-accumulators.js";
 import { PROGRESS } from "../task/task-progress.js";
 import { type ChunkWorker, RunningChunk } from "./chunk-worker.js";
@@ -54,8 +55,9 @@ export class OpenOffer {
   }
 
   /** Returns false if the row must stay with the owner, after all rows before it. */
-  add(row: unknown): boolean {
-    const isAdded = this.#worker.transfer.add(row, this.#worker.task.io.inputFile);
+  add(row: unknown, position?: InputPosition): boolean {
+    const { transfer, task } = this.#worker;
+    const isAdded = transfer.add(row, position?.path ?? task.io.inputFile, true, position);
     this.isOver ||= !isAdded;
     if (isAdded) this.#countUnsent(1);
     return isAdded;

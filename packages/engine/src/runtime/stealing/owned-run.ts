@@ -9,6 +9,7 @@
  * After the loop, `$run.finish()` yields the remaining outputs.
  */
 
+import type { InputPosition } from "../task/input-position.js";
 import { PROGRESS, type RowScan } from "../task/task-progress.js";
 import { ChunkWorker, type Rows, RunningChunk, type StealingTask } from "./chunk-worker.js";
 import { OfferPolicy } from "./offer-policy.js";
@@ -73,10 +74,10 @@ export class OwnedRun extends RowRun {
   }
 
   /** Returns false if the loop must compute the row itself. */
-  offer(row: unknown): boolean {
+  offer(row: unknown, position?: InputPosition): boolean {
     const offer = this.#offer as OpenOffer;
     offer.isOver ||= this.#rules.admits?.(row) === false;
-    const isAdded = !offer.isOver && offer.add(row);
+    const isAdded = !offer.isOver && offer.add(row, position);
     this.mustDrain = offer.hasReadEnough;
     return isAdded;
   }

@@ -1,4 +1,5 @@
 import type { CallScope } from "../calls/caller.js";
+import type { InputPosition } from "../task/input-position.js";
 import { RowRandom } from "../task/task-random.js";
 
 /**
@@ -8,6 +9,8 @@ import { RowRandom } from "../task/task-random.js";
 export class RowRun extends RowRandom {
   /** For an asynchronous operator at the start of the run. */
   calls: CallScope = {};
+  /** Where the current row of a chunk is in its file. */
+  inputPosition: InputPosition | undefined;
   /** What the current row is an element of, if a step has made several rows of one. Only the pipeline of a chunk sets it. */
   iterable: unknown;
 

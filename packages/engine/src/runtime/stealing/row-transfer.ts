@@ -4,16 +4,25 @@ import type { ClassRegistry } from "../../columnar/types.js";
 import { ValueEncoder } from "../../columnar/values/value-encoder.js";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
+import type { InputPosition } from "../task/input-position.js";
 import type { EncodedRows } from "./stealing-host.js";
 
 /** A batch of offered rows is freed as a whole. */
 const BATCH_BYTES = 1 << 20;
 
+interface OpenBatch {
+  readonly encoder: ValueEncoder;
+  readonly ends: number[];
+  readonly inputFile: string | undefined;
+  readonly unit: InputPosition["unit"] | undefined;
+  readonly offsets: number[];
+}
+
 export class RowTransfer {
   readonly #classes: ClassRegistry;
   readonly #captured: CapturedObjects | undefined;
   readonly #batches: EncodedRows[] = [];
-  #open: { encoder: ValueEncoder; ends: number[]; inputFile: string | undefined } | undefined;
+  #open: OpenBatch | undefined;
   /** The size of the rows that have been added and not taken. */
   bytes = 0;
 
@@ -29,14 +38,16 @@ export class RowTransfer {
   }
 
   /** Adds a row. Returns false where `encode` would return undefined. */
-  add(row: unknown, inputFile: string | undefined, isObserved = true): boolean {
-    if (this.#open?.inputFile !== inputFile) this.#endBatch();
-    this.#open ??= { encoder: this.#newEncoder(isObserved), ends: [], inputFile };
-    const { encoder, ends } = this.#open;
+  add(row: unknown, inputFile: string | undefined, isObserved = true, position?: InputPosition): boolean {
+    const unit = position?.unit;
+    if (this.#open?.inputFile !== inputFile || this.#open?.unit !== unit) this.#endBatch();
+    this.#open ??= { encoder: this.#newEncoder(isObserved), ends: [], inputFile, unit, offsets: [] };
+    const { encoder, ends, offsets } = this.#open;
     const isEncoded = tryToEncode(encoder, row);
     if (isEncoded) {
       this.bytes += encoder.sink.length - (ends.at(-1) ?? 0);
       ends.push(encoder.sink.length);
+      if (position !== undefined) offsets.push(position.offset);
     }
     if (!isEncoded || encoder.sink.length >= BATCH_BYTES) this.#endBatch();
     return isEncoded;
@@ -50,8 +61,10 @@ export class RowTransfer {
 
   #endBatch(): void {
     if (this.#open === undefined) return;
-    const { encoder, ends, inputFile } = this.#open;
-    if (ends.length > 0) this.#batches.push({ bytes: encoder.sink.take(), ends: Uint32Array.from(ends), inputFile });
+    const { encoder, ends, inputFile, unit, offsets } = this.#open;
+    const inputPositions = unit && { unit, offsets: Float64Array.from(offsets) };
+    if (ends.length > 0)
+      this.#batches.push({ bytes: encoder.sink.take(), ends: Uint32Array.from(ends), inputFile, inputPositions });
     this.#open = undefined;
   }
 

@@ -6,6 +6,7 @@
 
 import type { Finding, TaskWarning } from "../../lib/task-warnings.js";
 import type { CallJournal } from "../calls/call-failures.js";
+import type { InputPosition } from "../task/input-position.js";
 
 /** Names the code that computes offered rows: a pipeline of the stage, or a function among its bindings. */
 export interface Work {
@@ -40,6 +41,8 @@ export interface EncodedRows {
   readonly ends: Uint32Array;
   /** The file that errors name. */
   readonly inputFile: string | undefined;
+  /** The position of each row in that file, if its reader knows them. */
+  readonly inputPositions?: { readonly unit: InputPosition["unit"]; readonly offsets: Float64Array } | undefined;
 }
 
 export interface Chunk extends EncodedRows {

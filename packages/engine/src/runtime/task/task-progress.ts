@@ -5,6 +5,7 @@
  */
 
 import { RUNNING_TASK_IO } from "../../lib/task-warnings.js";
+import type { InputPosition } from "./input-position.js";
 
 /** The indices of the cells. */
 export const PROGRESS = {
@@ -104,6 +105,8 @@ export class RowScan {
   rows = 0;
   /** The stored bytes for each byte that the source has read from its current file, which may be compressed. */
   storedPerByte = 1;
+  /** Set by a reader of records. It returns the position of the row that the reader has yielded last. */
+  locateRow: (() => InputPosition) | undefined;
   readonly #task: TaskProgress;
   readonly #shared: Float64Array;
   readonly #consumer: RowScan | undefined;

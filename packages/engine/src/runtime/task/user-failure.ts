@@ -6,6 +6,7 @@
 import { type ErrorCode, VolleyError } from "../../lib/errors.js";
 import { describeRecord } from "../../lib/text/show-value.js";
 import { describeThrown } from "../../lineage/describe-thrown.js";
+import { type InputPosition, positionDetails } from "./input-position.js";
 import type { RowFailureDetails } from "./row-failure.js";
 import type { TaskIo } from "./task-io.js";
 
@@ -43,7 +44,9 @@ export function userFailure(
   site: number | undefined,
   record: unknown,
   ofRow: RowFailureDetails = {},
+  position?: InputPosition,
 ): unknown {
+  const located = record === undefined || position === undefined ? {} : positionDetails(position);
   if (VolleyError.is(error)) {
     if (error.details.partition !== undefined || PASSED_THROUGH.has(error.code)) return error;
     return new VolleyError(error.code, error.message, {
@@ -53,6 +56,7 @@ export function userFailure(
         ...ofRow,
         ...failureDetails(io, site, record),
         inputFile: record === undefined ? undefined : io.inputFile,
+        ...located,
       },
     });
   }
@@ -68,6 +72,7 @@ export function userFailure(
       ...failureDetails(io, site, record),
       ...ofRow,
       inputFile: io.inputFile,
+      ...located,
     },
   });
 }
