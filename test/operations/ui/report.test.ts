@@ -18,8 +18,10 @@ function overviewIn(report: string): Overview {
   return JSON.parse(json as string).overview;
 }
 
-it("names each job of an action differently, and reports the same run from the log as from memory", async () => {
-  const [reportFile, eventLogDir, output] = ["run.html", "logs", "log.html"].map((name) => join(directory, name));
+it("names each job of an action differently, and reports the same run from the log, into a new directory, as from memory", async () => {
+  const [reportFile, eventLogDir, output] = ["run.html", "logs", "new/directory/log.html"].map((name) =>
+    join(directory, name),
+  );
   const vc = await VolleyContext.create({ master: "local[2]", reportFile, eventLogDir });
   const numbers = vc.range(0, 1_000, 1, 4);
   await numbers

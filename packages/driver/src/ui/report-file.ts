@@ -17,7 +17,10 @@ import { renderReport } from "./report.js";
 const MODE = 0o600;
 
 export async function writeReport(view: ApplicationView, path: string): Promise<void> {
-  if (!isCloudUrl(path)) return writeFileSync(path, renderReport(view), { mode: MODE });
+  if (!isCloudUrl(path)) {
+    mkdirSync(dirname(path), { recursive: true });
+    return writeFileSync(path, renderReport(view), { mode: MODE });
+  }
   await Stores.onDriver({})
     .storeOf(path)
     .write(absolutePath(path), Buffer.from(renderReport(view)));
