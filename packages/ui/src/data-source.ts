@@ -9,11 +9,30 @@ const embedded: Record<string, unknown> = JSON.parse(document.getElementById("re
 /** URLs are relative, because a proxy may add a path. The query string selects the log on a history server. */
 export const urlOf = (path: string): string => `./${path}${location.search}`;
 
+const POLL_MS = 1_000;
+const UNREACHABLE = `${MODE === "live" ? "The application" : "The history server"} has ended or cannot be reached.`;
+
 async function load(path: string): Promise<unknown> {
-  if (MODE === "report") return embedded[path];
-  const response = await fetch(urlOf(path));
-  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
-  return response.json();
+  if (MODE !== "report") return (await request(path)).json();
+  if (embedded[path] === undefined) throw new Error("The report does not include this.");
+  return embedded[path];
+}
+
+/** Rejects with a sentence that a page can show. */
+async function request(path: string, options?: RequestInit): Promise<Response> {
+  const response = await fetch(urlOf(path), options).catch((cause: unknown) => {
+    throw new Error(UNREACHABLE, { cause });
+  });
+  if (!response.ok) throw new Error(refusalOf(path, response.status));
+  return response;
+}
+
+function refusalOf(path: string, status: number): string {
+  if (status === 401) return "This browser is not signed in. Open the link that the server has printed.";
+  if (status !== 404) return `The server answered with status ${status}.`;
+  if (path !== "overview") return "This is no longer retained.";
+  const log = new URLSearchParams(location.search).get("log");
+  return `The directory has no event log named "${log}". It may have been deleted or renamed.`;
 }
 
 interface Loaded<T> {
@@ -43,17 +62,20 @@ export function useData<T>(path: string, version: unknown): Loaded<T> {
   return loaded;
 }
 
-/** Counts the change notifications of a live application. */
+/** Polls a live application for a number that differs after each change. */
 export function useChanges(): { readonly version: number; readonly isConnected: boolean } {
-  const [changes, setChanges] = useState({ version: 0, isConnected: true });
+  const [version, setVersion] = useState(0);
+  const [isConnected, setIsConnected] = useState(true);
   useEffect(() => {
-    if (MODE !== "live") return undefined;
-    const source = new EventSource("changes");
-    source.onmessage = () => setChanges(({ version }) => ({ version: version + 1, isConnected: true }));
-    source.onerror = () => setChanges(({ version }) => ({ version, isConnected: false }));
-    return () => source.close();
+    const poll = async () => {
+      const changes = (await load("changes").catch(() => undefined)) as { version: number } | undefined;
+      setIsConnected(changes !== undefined);
+      if (changes !== undefined) setVersion(changes.version);
+      setTimeout(poll, POLL_MS);
+    };
+    if (MODE === "live") void poll();
   }, []);
-  return changes;
+  return { version, isConnected };
 }
 
 export async function cancelJob(jobId: number): Promise<void> {
@@ -64,11 +86,8 @@ export async function loadStack(taskId: number): Promise<TaskStack> {
   return (await post(`tasks/${taskId}/stack`)).json();
 }
 
-async function post(path: string): Promise<Response> {
+function post(path: string): Promise<Response> {
   const headers = { "content-type": "application/json" };
   // With the page's own "no-referrer" policy, a browser may send "Origin: null", which the server rejects.
-  const request = { method: "POST", headers, body: "{}", referrerPolicy: "same-origin" } as const;
-  const response = await fetch(path, request);
-  if (!response.ok) throw new Error(`The server answered with status ${response.status}.`);
-  return response;
+  return request(path, { method: "POST", headers, body: "{}", referrerPolicy: "same-origin" });
 }

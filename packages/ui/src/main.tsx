@@ -1,10 +1,12 @@
 /** The entry point: navigation and routing. Each page has an address in the URL's fragment, such as `#/jobs/3`. */
 
-import { formatDuration } from "@volley/driver/observe/units.js";
+import { formatDuration, formatTime } from "@volley/driver/observe/units.js";
 import type { Overview } from "@volley/driver/ui/page-data.js";
 import { type ComponentChildren, render } from "preact";
-import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { useEffect, useErrorBoundary, useMemo, useState } from "preact/hooks";
 import { MODE, urlOf, useChanges, useData } from "./data-source.js";
+import { lastKnown } from "./last-known.js";
+import { useRoute } from "./navigation.js";
 import { ClosuresPage } from "./pages/closures.js";
 import { AlgorithmsPage, ComputationPage, SqlPage, StreamingPage } from "./pages/computations.js";
 import { ExecutorPage, ExecutorsPage } from "./pages/executors.js";
@@ -39,18 +41,6 @@ function isShown(title: string, { computations }: Overview): boolean {
   );
 }
 
-function useRoute(): { section: string; id: number | undefined } {
-  const [hash, setHash] = useState(location.hash);
-  useEffect(() => {
-    const update = () => setHash(location.hash);
-    update();
-    addEventListener("hashchange", update);
-    return () => removeEventListener("hashchange", update);
-  }, []);
-  const [, section, id] = hash.split("/");
-  return { section: section || "jobs", id: id === undefined ? undefined : Number(id) };
-}
-
 function Page({ app, section, id }: { app: Overview; section: string; id: number | undefined }) {
   // A damaged event log can have values that a chart or a graph cannot draw.
   const [error] = useErrorBoundary();
@@ -72,45 +62,27 @@ function Application() {
   const { section, id } = useRoute();
   const { version, isConnected } = useChanges();
   const [ticks, setTicks] = useState(0);
-  const { data: app, error } = useData<Overview>("overview", version + ticks);
-  // Running tasks grow even when no event arrives.
+  const { data, error } = useData<Overview>("overview", `${version} ${ticks}`);
+  const app = useMemo(() => (data === undefined || isConnected ? data : lastKnown(data)), [data, isConnected]);
+  // Running tasks grow, and a stream becomes idle, even when no event arrives.
   useEffect(() => {
-    if (!isConnected || !app?.jobs.some(({ state }) => state === "running")) return undefined;
+    const all = [...(app?.jobs ?? []), ...(app?.computations ?? [])];
+    if (!all.some(({ state }) => state === "running" || state === "idle")) return undefined;
     const timer = setTimeout(() => setTicks((count) => count + 1), 2_000);
     return () => clearTimeout(timer);
-  }, [app, isConnected]);
-  if (app === undefined)
-    return <main>{error === undefined ? "Loading…" : `Cannot load the application. ${error}`}</main>;
-
-  const start = app.application;
-  // The default name would only repeat that of the engine.
-  const name = start?.appName === "volley" ? undefined : (start?.appName ?? "Unknown application");
-  document.title = name === undefined ? "Volley" : `${name} · Volley`;
-  const disconnected = "The application has ended or cannot be reached. Set reportFile to keep a report of each run.";
+  }, [app]);
+  if (app === undefined) return error === undefined ? <main>Loading…</main> : <NotLoaded error={error} />;
   return (
     <>
-      <header>
-        <div class="title">
-          <strong>Volley</strong>
-          {name && <span class="name">{name}</span>}
-          {start && <span class="muted">{`${start.master} · ${formatDuration(app.nowMs - start.timeMs)}`}</span>}
-          <span class="links">
-            {MODE === "history" && <a href="./">All runs</a>}
-            {MODE !== "report" && <a href={urlOf("report")}>Download report</a>}
-          </span>
-        </div>
-        <nav>
-          {Object.keys(TABS)
-            .filter((title) => isShown(title, app))
-            .map((title) => (
-              <a key={title} href={`#/${title.toLowerCase()}`} aria-current={title.toLowerCase() === section && "page"}>
-                {title}
-              </a>
-            ))}
-        </nav>
-      </header>
+      <Header app={app} section={section} isConnected={isConnected} />
       <main>
-        {[...app.notices, ...(isConnected ? [] : [disconnected])].map((notice) => (
+        {!isConnected && (
+          <p class="notice disconnected" role="status">
+            The application has ended or cannot be reached. The pages show its state at {formatTime(app.nowMs)}. Set
+            reportFile to keep a report of each run.
+          </p>
+        )}
+        {app.notices.map((notice) => (
           <p key={notice} class="notice" role="status">
             {notice}
           </p>
@@ -118,6 +90,45 @@ function Application() {
         <Page key={`${section}/${id}`} app={app} section={section} id={id} />
       </main>
     </>
+  );
+}
+
+function NotLoaded({ error }: { error: string }) {
+  return (
+    <main>
+      <h1>Cannot load the application</h1>
+      <p class="notice">{error}</p>
+      {MODE === "history" && <a href="./">All runs</a>}
+    </main>
+  );
+}
+
+function Header({ app, section, isConnected }: { app: Overview; section: string; isConnected: boolean }) {
+  const start = app.application;
+  // The default name would only repeat that of the engine.
+  const name = start?.appName === "volley" ? undefined : (start?.appName ?? "Unknown application");
+  document.title = name === undefined ? "Volley" : `${name} · Volley`;
+  return (
+    <header>
+      <div class="title">
+        <strong>Volley</strong>
+        {name && <span class="name">{name}</span>}
+        {start && <span class="muted">{`${start.master} · ${formatDuration(app.nowMs - start.timeMs)}`}</span>}
+        <span class="links">
+          {MODE === "history" && <a href="./">All runs</a>}
+          {MODE !== "report" && isConnected && <a href={urlOf("report")}>Download report</a>}
+        </span>
+      </div>
+      <nav>
+        {Object.keys(TABS)
+          .filter((title) => isShown(title, app))
+          .map((title) => (
+            <a key={title} href={`#/${title.toLowerCase()}`} aria-current={title.toLowerCase() === section && "page"}>
+              {title}
+            </a>
+          ))}
+      </nav>
+    </header>
   );
 }
 

@@ -14,6 +14,7 @@ import { logisticRegression } from "volley/ml";
 import { SqlSession } from "volley/sql";
 import { memorySink, memorySource, readStream } from "volley/streaming";
 import { launchChromium, openPage, type WatchedPage } from "../../kit/browser.ts";
+import { rowsOf, visit } from "../../kit/ui-pages.ts";
 import { startVolley } from "../../kit/volley-command.ts";
 
 const HOSTILE = `</script><img src=x onerror=alert(1)><!--<script>`;
@@ -105,21 +106,6 @@ afterAll(async () => {
   await Promise.all([browser?.close(), vc?.stop()]);
   rmSync(directory, { recursive: true });
 });
-
-async function visit(page: Page, path: string, heading: string): Promise<void> {
-  await page.evaluate(`location.hash = "#/${path}"`);
-  await page.locator("h1", { hasText: heading }).waitFor();
-}
-
-/** Returns the rows of a table as objects whose keys are the column titles. */
-async function rowsOf(page: Page, label: string): Promise<Record<string, string>[]> {
-  const table = page.locator(`table[aria-label^="${label}"]`).first();
-  const titles = await table.locator("th").allTextContents();
-  const cells = (await table.locator("td").allTextContents()).map((text) => text.trim());
-  return Array.from({ length: cells.length / titles.length }, (_, row) =>
-    Object.fromEntries(titles.map((title, column) => [title, cells[row * titles.length + column]!])),
-  );
-}
 
 /** Follows the link of a query or an algorithm on a list page. */
 async function openEntry(page: Page, tab: string, row: string | RegExp): Promise<void> {

@@ -101,8 +101,8 @@ export class ContextServices implements RddServices, DriverOwner {
     const checkpoints = new Checkpoints(driver.config.applicationId, lineage, stored);
 
     // The path of a job.
-    const events = new LibraryEvents(driver);
-    const scope = new JobScope(events);
+    const events = new LibraryEvents(driver, () => scope.labels().description);
+    const scope: JobScope = new JobScope(events);
     const planner = new JobPlanner({
       isInStream: () => events.isInStream,
       metadata,
@@ -120,8 +120,9 @@ export class ContextServices implements RddServices, DriverOwner {
       fileSystem,
       scope,
       listeners,
+      events,
     });
-    const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules });
+    const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules, events });
 
     this.context = context;
     this.parallelism = parallelism;

@@ -1,6 +1,7 @@
 /** Logs the events of libraries, and groups the jobs of a query or an algorithm by the async context in which they start. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { checkWarningCode } from "@volley/engine/lib/warning-codes.js";
 import type { ComputationInfo, EventServices, LibraryEvent } from "@volley/engine/rdd/rdd-context.js";
@@ -15,9 +16,14 @@ const forLog = (text: string) => maskSecrets(text.slice(0, TEXT_LENGTH_MAX));
 export class LibraryEvents implements EventServices {
   readonly #current = new AsyncLocalStorage<{ computationId: number; isInStream: boolean }>();
   readonly #driver: Pick<Driver, "post" | "warn" | "observers">;
+  readonly #describe: () => string | undefined;
+  /** One error can pass through several actions, as that of a save's job does. */
+  readonly #logged = new WeakSet<object>();
   #count = 0;
 
-  constructor(driver: Pick<Driver, "post" | "warn" | "observers">) {
+  /** `describe` returns the description of the current job group. */
+  constructor(driver: Pick<Driver, "post" | "warn" | "observers">, describe: () => string | undefined) {
+    this.#describe = describe;
     this.#driver = driver;
   }
 
@@ -43,12 +49,9 @@ export class LibraryEvents implements EventServices {
   }
 
   async runComputation<T>(info: ComputationInfo, body: (isRecorded: boolean) => Promise<T>): Promise<T> {
-    const { library, name, site, text } = info;
-    const computationId = this.#count++;
-    const described = { library, name, site: String(site), text: text && forLog(text) };
-    this.#driver.post({ kind: "computationStart", computationId, parentId: this.computationId, ...described });
+    const computationId = this.#postStart(info);
     try {
-      const isInStream = this.isInStream || library === "streaming";
+      const isInStream = this.isInStream || info.library === "streaming";
       const result = await this.#current.run(
         { computationId, isInStream },
         body,
@@ -57,10 +60,33 @@ export class LibraryEvents implements EventServices {
       this.#driver.post({ kind: "computationEnd", computationId, outcome: "succeeded" });
       return result;
     } catch (error) {
-      const outcome = VolleyError.is(error, "CANCELLED") ? "cancelled" : "failed";
-      const message = forLog(error instanceof Error ? error.message : String(error));
-      this.#driver.post({ kind: "computationEnd", computationId, outcome, message });
+      this.#postFailure(computationId, error);
       throw error;
     }
+  }
+
+  /**
+   * Logs an action that has failed outside of its jobs, as one does whose file is missing. It becomes a computation of its
+   * own, unless it is part of one, which decides itself what the error means.
+   */
+  actionFailed(site: CallSite, error: unknown, hasFailedJob = false): void {
+    if (this.computationId !== undefined || VolleyError.is(error, "CANCELLED")) return;
+    const isLogged = hasFailedJob || this.#logged.has(Object(error));
+    this.#logged.add(Object(error));
+    if (!isLogged)
+      this.#postFailure(this.#postStart({ library: "rdd", name: site.operator, site, text: undefined }), error);
+  }
+
+  #postStart({ library, name, site, text }: ComputationInfo): number {
+    const computationId = this.#count++;
+    const described = { library, name, site: String(site), text: text && forLog(text), description: this.#describe() };
+    this.#driver.post({ kind: "computationStart", computationId, parentId: this.computationId, ...described });
+    return computationId;
+  }
+
+  #postFailure(computationId: number, error: unknown): void {
+    const outcome = VolleyError.is(error, "CANCELLED") ? "cancelled" : "failed";
+    const message = forLog(error instanceof Error ? error.message : String(error));
+    this.#driver.post({ kind: "computationEnd", computationId, outcome, message });
   }
 }

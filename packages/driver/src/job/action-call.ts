@@ -33,6 +33,8 @@ export class ActionCall {
   readonly use: ResultUse<JobCapture>;
   /** The rows that its extra jobs have kept. */
   readonly keepings: RowKeeping[] = [];
+  /** The jobs that it has submitted, and that are running or have failed. */
+  jobsWithoutSuccess = 0;
   readonly #site: CallSite;
   readonly #controller = new AbortController();
   readonly #jobController = new AbortController();

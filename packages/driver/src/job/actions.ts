@@ -13,7 +13,7 @@ import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import type * as Arrow from "apache-arrow";
 import type { Driver } from "../runtime/driver.js";
 import type { CheckpointJobs, Checkpoints } from "../stored/checkpoints.js";
-import type { JobRunner } from "./job-runner.js";
+import type { ActionFailures, JobRunner } from "./job-runner.js";
 import { ResultDecoder } from "./result-decoder.js";
 import { runSave } from "./run-save.js";
 
@@ -31,6 +31,7 @@ interface ActionParts {
   readonly classes: ClassRegistry;
   readonly fileSystem: DriverFileSystem;
   readonly modules: LazyModules;
+  readonly events: ActionFailures;
 }
 
 export class Actions implements JobServices, CheckpointJobs {
@@ -93,7 +94,11 @@ export class Actions implements JobServices, CheckpointJobs {
   }
 
   saveOutput(request: SaveRequest): Promise<void> {
-    return runSave(request, this, this.#parts.driver, this.#parts.fileSystem);
+    const { driver, fileSystem, events } = this.#parts;
+    return runSave(request, this, driver, fileSystem).catch((error: unknown) => {
+      events.actionFailed(request.site, error);
+      throw error;
+    });
   }
 
   numPartitions(request: Omit<JobRequest, "sink">): Promise<number> {

@@ -11,7 +11,7 @@
  */
 
 import { decodeRows } from "@volley/engine/columnar/block-reader.js";
-import { optionsToCallSite } from "@volley/engine/lib/call-sites/call-site.js";
+import { type CallSite, optionsToCallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isConditionError } from "@volley/engine/lib/warning-codes.js";
@@ -43,12 +43,18 @@ type OnResult = (partition: number, bytes: Uint8Array) => void;
 /** How often a job continues after RDDs in its lineage have been recovered. */
 const MAX_RECOVERIES = 3;
 
+/** Logs the failures that no failed job shows. */
+export interface ActionFailures {
+  actionFailed(site: CallSite, error: unknown, hasFailedJob?: boolean): void;
+}
+
 export interface JobRunnerParts extends CaptureParts {
   readonly driver: Driver;
   readonly planner: JobPlanner;
   readonly sources: SourceStore;
   readonly fileSystem: Pick<DriverFileSystem, "listSplits">;
   readonly scope: { labels(): JobLabels };
+  readonly events: ActionFailures;
 }
 
 type AccumulatorWatcher = (updates: readonly AccumulatorUpdate[], partition: number) => void;
@@ -111,6 +117,7 @@ export class JobRunner {
       return value;
     } catch (error) {
       if (isConditionError(error)) outcome = "rejected";
+      this.#parts.events.actionFailed(site, error, call.jobsWithoutSuccess > 0);
       throw error;
     } finally {
       this.#inProgress.delete(call);
@@ -253,9 +260,11 @@ export class JobRunner {
     let hasSucceeded = false;
     stored.runningStages.add(plan.stages);
     try {
+      const hooks = listeners.onJobStart(job);
+      call.jobsWithoutSuccess++;
       await driver.runJob(plan, {
         ...call.labels,
-        ...listeners.onJobStart(job),
+        ...hooks,
         signal: call.jobSignal,
         isFinal: request.isFinal,
         onResult,
@@ -267,6 +276,7 @@ export class JobRunner {
           if (call.action !== undefined) this.#actionToWatcher.get(call.action)?.(updates, partition);
         },
       });
+      call.jobsWithoutSuccess--;
       if (request.action !== undefined) this.#rowsRead.check(request.action, plan);
       hasSucceeded = true;
     } finally {

@@ -204,6 +204,8 @@ export const EventSchema = z.discriminatedUnion("kind", [
     name: text,
     site: text,
     text: text.optional(),
+    /** The description of the job group. */
+    description: text.optional(),
   }),
   z.object({
     ...base,

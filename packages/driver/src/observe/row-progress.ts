@@ -30,17 +30,20 @@ interface Sample {
 
 export class RowProgress {
   readonly #tasks: number;
+  readonly #callsFunctions: boolean;
   readonly #start: Sample;
   readonly #running = new Map<number, EventOf<"taskProgress">>();
   readonly #finished: Counts = { rowsDone: 0, rowsFailed: 0, rowsReused: 0 };
   #finishedTasks = 0;
+  #finishedMs = 0;
   #lastEndMs = 0;
   #samples: Sample[] = [];
   #latestMs: number | undefined;
   /** The highest share since a task has failed. The weights of the tasks are estimates, so a later share can be lower. */
   #highestShare: number | undefined;
 
-  constructor({ tasks, timeMs }: EventOf<"stageSubmitted">) {
+  constructor({ tasks, timeMs, callsFunctions = false }: EventOf<"stageSubmitted">) {
+    this.#callsFunctions = callsFunctions;
     this.#tasks = tasks;
     this.#start = { timeMs, rows: 0 };
   }
@@ -53,6 +56,7 @@ export class RowProgress {
       if (event.outcome === "failed" || event.outcome === "lost") this.#highestShare = undefined;
       if (event.outcome !== "succeeded") return;
       this.#finishedTasks++;
+      this.#finishedMs += event.runMs;
       this.#lastEndMs = event.timeMs;
       if (!COUNTS.some((name) => name in event.metrics)) return;
       for (const name of COUNTS) this.#finished[name] += event.metrics[name] ?? 0;
@@ -85,6 +89,21 @@ export class RowProgress {
   /** Returns the latest report of a running task. */
   reportOf(taskId: number): EventOf<"taskProgress"> | undefined {
     return this.#running.get(taskId);
+  }
+
+  /** Returns the longest time that a task has spent on its current row, if that is unusual. The other tasks may be moving. */
+  slowRowMs(): number | undefined {
+    const tasks = [...this.#running.values()].filter(({ share }) => share !== 1);
+    const rowMs = Math.max(0, ...tasks.map(({ stalledMs }) => stalledMs));
+    const rows = sum(this.#counts());
+    if (rowMs < STALL_MS) return undefined;
+    // A query reports a share, but no rows.
+    if (rows === 0) return this.#callsFunctions && tasks.every(({ share }) => !share) ? rowMs : undefined;
+    const busyMs = tasks.reduce(
+      (all, task) => all + task.timeMs - task.stalledMs - this.#start.timeMs,
+      this.#finishedMs,
+    );
+    return rowMs >= (STALL_GAPS * busyMs) / rows ? rowMs : undefined;
   }
 
   #stalledMs(rows: number, nowMs: number): number | undefined {

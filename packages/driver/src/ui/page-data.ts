@@ -4,7 +4,10 @@ import type { CallNode } from "@volley/engine/lib/call-tree.js";
 import type { EventOf } from "../observe/events.js";
 import type { RowSummary } from "../observe/row-progress.js";
 
-/** `unfinished` means that the log ends before the job, stage or task does. */
+/**
+ * `unfinished` means that the log ends before the job, stage or task does, and `unknown` that it was running when the page
+ * last reached the application. Only a streaming query can be `idle` or `stopped`.
+ */
 export type State =
   | "pending"
   | "running"
@@ -14,7 +17,10 @@ export type State =
   | "killed"
   | "skipped"
   | "not run"
-  | "unfinished";
+  | "unfinished"
+  | "unknown"
+  | "idle"
+  | "stopped";
 
 export interface Job {
   readonly jobId: number;
@@ -50,6 +56,8 @@ export interface Stage {
   readonly totals: Metrics;
   /** The finished rows, including those of running tasks. */
   rows?: RowSummary | undefined;
+  /** The time that a running task has spent on its current row, if that is unusually long. */
+  slowRowMs?: number | undefined;
 }
 
 export interface Executor {
@@ -72,6 +80,10 @@ export interface CachedRdd {
   name?: string | undefined;
   site?: string;
   level?: string | undefined;
+  /** A `freed` RDD has the partitions and sizes that it had before. */
+  readonly state: "cached" | "freed" | "evicted" | "lost" | "not computed";
+  /** The number of earlier RDDs of the same line, name and state that this one stands for, as in a loop or a stream. */
+  readonly earlier: number;
   partitions: number;
   memoryBytes: number;
   diskBytes: number;
@@ -94,12 +106,15 @@ export interface Computation {
   readonly library: string;
   readonly name: string;
   readonly site: string;
+  /** The description of the job group. */
+  readonly description?: string | undefined;
   /** The start of the query's text, on one line. */
   readonly summary: string | undefined;
   readonly startMs: number;
   endMs?: number;
   /** Undefined if the library has reported only progress or a plan. */
   state?: State | undefined;
+  error?: string | undefined;
   /** Includes the jobs of nested computations, and jobs that are no longer retained. */
   jobCount: number;
   stepCount: number;
@@ -109,7 +124,6 @@ export interface Computation {
 
 export interface ComputationDetails {
   readonly text: string | undefined;
-  readonly error?: string | undefined;
   readonly plan?: string;
   readonly planStages?: EventOf<"queryPlan">["stages"];
   readonly planOperators?: EventOf<"queryPlan">["operators"];

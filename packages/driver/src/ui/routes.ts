@@ -1,13 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from "fastify";
-import type { EventLog } from "../observe/event-log.js";
 import type { UiAccess } from "./access.js";
 import { htmlDocument, ICON, readAsset } from "./assets.js";
 import type { LogDirectory } from "./log-directory.js";
 import type { ApplicationView } from "./model/application-view.js";
 import { renderReport } from "./report.js";
 
-/** Minimum interval between change notifications to open pages. */
-const CHANGES_MS = 1_000;
 const HTML = "text/html; charset=utf-8";
 const HEAD = '<link rel="stylesheet" href="ui.css"><script defer src="ui.js"></script>';
 const USED_LINK_HINT =
@@ -15,7 +12,8 @@ const USED_LINK_HINT =
 
 export interface LiveApplication {
   readonly view: ApplicationView;
-  readonly events: EventLog;
+  /** Returns a number that grows whenever the view changes. */
+  readonly version: () => number;
   readonly cancelJob: (jobId: number, reason: string) => void;
   readonly describeTask: (taskId: number) => Promise<string | undefined>;
 }
@@ -23,7 +21,8 @@ export interface LiveApplication {
 export function addLiveRoutes(app: FastifyInstance, access: UiAccess, live: LiveApplication): void {
   addPageRoutes(app, access, "live");
   addDataRoutes(app, async () => live.view);
-  app.get("/changes", (_, reply) => sendChanges(reply, live.events));
+  // Pages poll this. A browser opens six connections to a server, so six tabs that each held a stream would block all requests.
+  app.get("/changes", async () => ({ version: live.version() }));
   // It pauses the task and reveals a row, so it is a POST, which the view-only secret may not send.
   app.post("/tasks/:id/stack", async (request, reply) => {
     const id = idOf(request);
@@ -101,26 +100,4 @@ function addDataRoutes(
 function idOf(request: FastifyRequest): number | undefined {
   const { id } = request.params as { id: string };
   return /^\d{1,9}$/.test(id) ? Number(id) : undefined;
-}
-
-/** Streams server-sent events, sending the log's next sequence number whenever there are new events. */
-function sendChanges(reply: FastifyReply, events: EventLog): void {
-  const headers = reply.getHeaders() as Record<string, string>;
-  reply.hijack();
-  reply.raw.writeHead(200, { ...headers, "content-type": "text/event-stream" });
-  // Progress does not advance the sequence number.
-  let hasChanged = false;
-  const unsubscribe = events.subscribe(() => {
-    hasChanged = true;
-  });
-  reply.raw.write(`data: ${events.nextSeq}\n\n`);
-  const timer = setInterval(() => {
-    if (!hasChanged || reply.raw.writableNeedDrain) return;
-    hasChanged = false;
-    reply.raw.write(`data: ${events.nextSeq}\n\n`);
-  }, CHANGES_MS).unref();
-  reply.raw.on("close", () => {
-    clearInterval(timer);
-    unsubscribe();
-  });
 }

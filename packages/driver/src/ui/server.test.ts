@@ -119,12 +119,11 @@ describe("the web UI", () => {
   });
 
   it("notifies open pages of changes", async () => {
-    const changes = await fetchPath("GET", "/changes", bearer(secrets.view));
-    const reader = (changes.body as ReadableStream<Uint8Array>).getReader();
-    const next = async () => Buffer.from((await reader.read()).value ?? []).toString();
-    expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
+    const next = async () => (await fetchPath("GET", "/changes", bearer(secrets.view))).json();
+    const { version } = (await next()) as { version: number };
+    expect(await next()).toEqual({ version });
     events.append({ kind: "jobEnd", jobId: 5, outcome: "succeeded" });
-    expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
+    expect(await next()).toEqual({ version: version + 1 });
     events.append({
       kind: "taskProgress",
       taskId: 0,
@@ -134,8 +133,7 @@ describe("the web UI", () => {
       rowsReused: 0,
       stalledMs: 0,
     });
-    expect(await next()).toBe(`data: ${events.nextSeq}\n\n`);
-    await reader.cancel();
+    expect(await next()).toEqual({ version: version + 2 });
   });
 
   it("uses the next port if the requested one is in use", async () => {

@@ -60,10 +60,15 @@ export async function startUi(options: UiOptions): Promise<UiServer> {
   const { events, cancelJob, describeTask } = options;
   const view = new ApplicationView(() => Date.now());
   for (const event of events.since(0)) view.add(event);
-  const unsubscribe = events.subscribe((event) => view.add(event));
+  // The sequence number would not do, because progress does not advance it.
+  let version = 0;
+  const unsubscribe = events.subscribe((event) => {
+    view.add(event);
+    version++;
+  });
   try {
     const server = await serve(options, (app, access) => {
-      addLiveRoutes(app, access, { view, events, cancelJob, describeTask });
+      addLiveRoutes(app, access, { view, version: () => version, cancelJob, describeTask });
       if (options.observers !== undefined) addMetricsRoute(app, options.observers);
     });
     return { ...server, close: () => server.close().finally(unsubscribe) };

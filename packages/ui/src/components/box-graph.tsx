@@ -4,12 +4,14 @@ import { graphlib, layout } from "@dagrejs/dagre";
 import type { State } from "@volley/driver/ui/page-data.js";
 import { useMemo } from "preact/hooks";
 import { stateClass } from "./status.js";
+import { useWidth } from "./use-width.js";
 
 const LINE = 18;
 /** A wide graph shrinks to this scale before it scrolls. */
 const SCALE_MIN = 0.7;
-/** The room for a graph in pixels, when the page has its full width. */
-const CARD_WIDTH = 1_200;
+/** The screen of a phone has small pixels already, so a graph in a card below this width hardly shrinks. */
+const WIDE_MIN = 600;
+const NARROW_SCALE_MIN = 0.95;
 
 export interface Box {
   readonly id: string;
@@ -65,9 +67,9 @@ function layOut({ boxes, width, direction }: GraphProps) {
 }
 
 /** A graph that would scroll sideways is turned, if that makes it narrower. */
-function layOutToFit(props: GraphProps) {
+function layOutToFit(props: GraphProps, widthMax: number) {
   const preferred = layOut(props);
-  if (preferred.size.width * SCALE_MIN <= CARD_WIDTH) return preferred;
+  if (preferred.size.width <= widthMax) return preferred;
   const turned = layOut({ ...props, direction: props.direction === "LR" ? "TB" : "LR" });
   return turned.size.width < preferred.size.width ? turned : preferred;
 }
@@ -75,13 +77,18 @@ function layOutToFit(props: GraphProps) {
 export function BoxGraph(props: GraphProps) {
   const { label, boxes, width } = props;
   const shape = JSON.stringify(boxes.map(({ id, inputs, lines }) => [id, inputs, lines.length]));
-  const { direction, size, centers, edges } = useMemo(() => layOutToFit(props), [shape]);
+  const [card, cardWidth] = useWidth<HTMLDivElement>();
+  const scaleMin = cardWidth < WIDE_MIN ? NARROW_SCALE_MIN : SCALE_MIN;
+  const { direction, size, centers, edges } = useMemo(
+    () => layOutToFit(props, cardWidth / scaleMin),
+    [shape, cardWidth],
+  );
   return (
-    <div class="card">
+    <div ref={card} class="card">
       <svg
         class="graph"
         viewBox={`0 0 ${size.width} ${size.height}`}
-        style={{ minWidth: `${size.width * SCALE_MIN}px`, maxWidth: `${size.width}px` }}
+        style={{ minWidth: `${size.width * scaleMin}px`, maxWidth: `${size.width}px` }}
         aria-label={label}
       >
         <marker id="arrow" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="6" markerHeight="6" orient="auto">

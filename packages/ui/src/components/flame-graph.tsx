@@ -4,8 +4,9 @@ import { formatDuration } from "@volley/driver/observe/units.js";
 import { type CallNode, FRAME_KINDS, type Frame, type FrameKind } from "@volley/engine/lib/call-tree.js";
 import flamegraph from "d3-flame-graph";
 import { select } from "d3-selection";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { numeric, Table } from "./table.js";
+import { useWidth } from "./use-width.js";
 
 const KIND_TITLES = { user: "Your code", volley: "Volley", gc: "Garbage collection", waiting: "Waiting" };
 const HOTTEST_LISTED = 10;
@@ -48,15 +49,16 @@ function flamesOf(nodes: readonly CallNode[], showsVolley: boolean): Flame {
 
 export function Profile({ nodes }: { nodes: readonly CallNode[] }) {
   const [showsVolley, setShowsVolley] = useState(false);
-  const element = useRef<HTMLDivElement>(null);
+  const [element, width] = useWidth<HTMLDivElement>();
   const timeOf = (some: readonly CallNode[]) => some.reduce((sum, { selfMs }) => sum + selfMs, 0);
   const totalMs = timeOf(nodes);
   const describe = (ms: number) => `${formatDuration(ms)} (${Math.round((100 * ms) / (totalMs || 1))}%)`;
 
-  // Redrawing resets the zoom, so it happens only when the profile has grown.
+  // Redrawing resets the zoom, so it happens only when the profile has grown or the width has changed.
   useEffect(() => {
+    if (width === 0) return undefined;
     const chart = flamegraph<Flame>()
-      .width(element.current!.clientWidth)
+      .width(width)
       .cellHeight(20)
       .minFrameSize(1)
       .transitionDuration(0)
@@ -65,7 +67,7 @@ export function Profile({ nodes }: { nodes: readonly CallNode[] }) {
       .setLabelHandler(({ data }) => `${data.name}: ${describe(data.value)}`);
     const container = select(element.current).datum(flamesOf(nodes, showsVolley)).call(chart);
     return () => void container.selectAll("*").remove();
-  }, [totalMs, showsVolley]);
+  }, [totalMs, showsVolley, width]);
 
   const byFunction = new Map<string, CallNode>();
   for (const node of nodes) {

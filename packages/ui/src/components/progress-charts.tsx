@@ -1,8 +1,8 @@
 /** Charts of the batches of a streaming query, or of the iterations of an algorithm. */
 
 import { formatBytes, formatDuration } from "@volley/driver/observe/units.js";
-import { withoutEmptyBatches } from "@volley/driver/ui/model/empty-batches.js";
-import type { Step } from "@volley/driver/ui/page-data.js";
+import { idleSteps, withoutEmptyBatches } from "@volley/driver/ui/model/empty-batches.js";
+import type { Computation, Step } from "@volley/driver/ui/page-data.js";
 import { LineChart } from "./line-chart.js";
 
 interface Chart {
@@ -38,7 +38,13 @@ export function metricOf(step: Step | undefined, name: string): number | undefin
   return step !== undefined && Object.hasOwn(step.metrics, name) ? step.metrics[name] : undefined;
 }
 
-export function ProgressCharts({ library, steps }: { library: string; steps: readonly Step[] }) {
+interface ProgressProps {
+  readonly computation: Computation;
+  readonly steps: readonly Step[];
+  readonly nowMs: number;
+}
+
+export function ProgressCharts({ computation: { library, state }, steps, nowMs }: ProgressProps) {
   const counter = COUNTERS.find((name) => metricOf(steps[0], name) !== undefined);
   const known = [...COUNTERS, ...ALGORITHM_CHARTS.flatMap(({ metrics }) => Object.keys(metrics))];
   // Other libraries get one chart per metric.
@@ -47,7 +53,8 @@ export function ProgressCharts({ library, steps }: { library: string; steps: rea
     library === "streaming"
       ? STREAMING_CHARTS
       : [...ALGORITHM_CHARTS, ...others.map((name) => ({ title: name, metrics: { [name]: name } }))];
-  const charted = library === "streaming" ? withoutEmptyBatches(steps) : steps;
+  const idle = state === "idle" ? idleSteps(steps, nowMs) : [];
+  const charted = library === "streaming" ? [...withoutEmptyBatches(steps), ...idle] : steps;
   // Empty batches are the ones that close windows, so the state and the watermark are current only after them.
   const isLevel = (metric: string) => ["watermarkDelayMs", "numStateRows", "stateBytes"].includes(metric);
   const settled = steps.filter((_, index) => metricOf(steps[index + 1], "numInputRows") !== 0);

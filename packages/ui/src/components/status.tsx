@@ -1,6 +1,7 @@
 /** Small displays of the state of jobs and stages. */
 
-import type { Computation, State } from "@volley/driver/ui/page-data.js";
+import { formatDuration } from "@volley/driver/observe/units.js";
+import type { Computation, Stage, State } from "@volley/driver/ui/page-data.js";
 
 export const stateClass = (state: State): string => `state-${state.replace(" ", "-")}`;
 
@@ -9,12 +10,29 @@ export function Badge({ state }: { state: State }) {
 }
 
 /** A site begins with the name of the function that the user called, which is often the computation's name too. */
-export function computationLink({ computationId, name, site }: Computation) {
+export function computationLink({ computationId, name, site, description }: Computation) {
   return (
     <>
-      <a href={`#/computations/${computationId}`}>{name}</a>{" "}
+      <a href={`#/computations/${computationId}`}>{description ? `${description}: ${name}` : name}</a>{" "}
       <span class="muted">{site.startsWith(`${name} `) ? site.slice(name.length + 1) : site}</span>
     </>
+  );
+}
+
+/** Returns what `computationLink` shows, for sorting and filtering. */
+export function computationText({ description = "", name, site }: Computation): string {
+  return `${description} ${name} ${site}`;
+}
+
+/** Marks a running job or stage in which one row takes unusually long. The link leads to the task's stack. */
+export function SlowRow({ stage: { stageId, state, slowRowMs } }: { stage: Stage }) {
+  if (state !== "running" || slowRowMs === undefined) return null;
+  return (
+    <div>
+      <a class="badge state-failed" href={`#/stages/${stageId}`}>
+        {formatDuration(slowRowMs)} on one row
+      </a>
+    </div>
   );
 }
 

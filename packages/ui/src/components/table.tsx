@@ -1,8 +1,10 @@
 import { formatCount } from "@volley/driver/observe/units.js";
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
+import { useKeptState } from "../navigation.js";
 
 const PAGE_ROWS = 100;
+/** A longer text, such as a URL, may be broken anywhere, so that it does not push the other columns out of view. */
+const UNBROKEN_LENGTH_MAX = 24;
 
 export interface Column<Row> {
   readonly title: string;
@@ -17,6 +19,11 @@ export function numeric<Row>(title: string, value: (row: Row) => number, format 
   return { title, value, render: (row) => format(value(row)), isNumeric: true };
 }
 
+function classOf<Row>({ isNumeric, value }: Column<Row>, row: Row): string {
+  if (isNumeric) return "number";
+  return String(value(row)).length > UNBROKEN_LENGTH_MAX ? "long" : "";
+}
+
 interface TableProps<Row> {
   /** The table's accessible name. */
   readonly label: string;
@@ -27,9 +34,9 @@ interface TableProps<Row> {
 
 /** A table that can be sorted by any column, and filtered if it is long. */
 export function Table<Row>({ label, rows, columns, empty = "None." }: TableProps<Row>) {
-  const [sort, setSort] = useState<{ index: number; sign: 1 | -1 }>();
-  const [filter, setFilter] = useState("");
-  const [limit, setLimit] = useState(PAGE_ROWS);
+  const [sort, setSort] = useKeptState<{ index: number; sign: 1 | -1 } | undefined>(`${label} sort`, undefined);
+  const [filter, setFilter] = useKeptState(`${label} filter`, "");
+  const [limit, setLimit] = useKeptState(`${label} limit`, PAGE_ROWS);
   if (rows.length === 0) return <p class="empty">{empty}</p>;
 
   const text = filter.toLowerCase();
@@ -42,10 +49,11 @@ export function Table<Row>({ label, rows, columns, empty = "None." }: TableProps
   const order = sort?.sign === 1 ? "ascending" : "descending";
   return (
     <>
-      {rows.length > 15 && (
+      {(rows.length > 15 || filter !== "") && (
         <input
           type="search"
           placeholder="Filter"
+          value={filter}
           aria-label={`Filter ${label}`}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />
@@ -66,9 +74,9 @@ export function Table<Row>({ label, rows, columns, empty = "None." }: TableProps
           <tbody>
             {shown.slice(0, limit).map((row, position) => (
               <tr key={position}>
-                {columns.map(({ title, value, render = value, isNumeric }) => (
-                  <td key={title} class={isNumeric ? "number" : ""}>
-                    {render(row)}
+                {columns.map((column) => (
+                  <td key={column.title} class={classOf(column, row)}>
+                    {(column.render ?? column.value)(row)}
                   </td>
                 ))}
               </tr>

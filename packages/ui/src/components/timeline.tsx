@@ -4,9 +4,13 @@ import { formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { Bar } from "@volley/driver/ui/page-data.js";
 import { scaleLinear } from "d3-scale";
 import { stateClass, truncate } from "./status.js";
+import { useWidth } from "./use-width.js";
 
-const WIDTH = 1_100;
 const LABELS_WIDTH = 170;
+/** In a narrower timeline, each lane has its label above its bars. */
+const WIDE_MIN = 600;
+const LABEL_HEIGHT = 16;
+const TICK_WIDTH = 110;
 const AXIS_HEIGHT = 26;
 const LANE_HEIGHT = 24;
 const STAGE_COLORS = 6;
@@ -23,10 +27,17 @@ function describe({ slot, stageId, partition, count, state, startMs, endMs, stol
   return `Stage ${stageId}, ${tasks}: ${state}, ${formatDuration(endMs - startMs)}`;
 }
 
-export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[] | undefined; startMs: number }) {
-  if (tasks === undefined) return <p class="empty">Loading…</p>;
+export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[]; startMs: number }) {
   const bars = tasks.flatMap((bar) => (bar.stolenMs ? [bar, { ...bar, slot: STOLEN_LANE }] : [bar]));
   if (bars.length === 0) return <p class="empty">No tasks. Task details are kept for the last 100 stages.</p>;
+  return <Lanes bars={bars} startMs={startMs} />;
+}
+
+function Lanes({ bars, startMs }: { bars: readonly Bar[]; startMs: number }) {
+  const [figure, width] = useWidth<HTMLElement>();
+  const isWide = width >= WIDE_MIN;
+  const labelHeight = isWide ? 0 : LABEL_HEIGHT;
+  const laneHeight = LANE_HEIGHT + labelHeight;
   const lanes = [...new Map(bars.map((bar) => [keyOf(bar), laneOf(bar)]))];
   lanes.sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
   const rowOf = new Map(lanes.map(([key], row) => [key, row]));
@@ -36,13 +47,13 @@ export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[] | unde
     state === "succeeded" ? `series-${stageIds.indexOf(stageId) % STAGE_COLORS}` : stateClass(state);
   const legend = new Map(bars.map((bar) => [bar.state === "succeeded" ? `stage ${bar.stageId}` : bar.state, bar]));
   const spanMs = bars.reduce((span, { endMs }) => Math.max(span, endMs - startMs), 10);
-  const x = scaleLinear([0, spanMs], [LABELS_WIDTH, WIDTH - 30]).clamp(true);
-  const height = lanes.length * LANE_HEIGHT + 8;
+  const x = scaleLinear([0, spanMs], [isWide ? LABELS_WIDTH : 20, width - 30]).clamp(true);
+  const height = lanes.length * laneHeight + 8;
   const formatTick = (ms: number) => (spanMs < 1_000 ? `${ms} ms` : `${formatCount(ms / 1_000)} s`);
   return (
-    <figure class="card timeline">
-      <svg viewBox={`0 0 ${WIDTH} ${height + AXIS_HEIGHT}`} role="img" aria-label="Task timeline">
-        {x.ticks(8).map((ms) => (
+    <figure ref={figure} class="card timeline">
+      <svg width={width} height={height + AXIS_HEIGHT} role="img" aria-label="Task timeline">
+        {x.ticks(width / TICK_WIDTH).map((ms) => (
           <g key={ms} class="tick" transform={`translate(${x(ms)} 0)`}>
             <line y2={height} />
             <text y={height + 16} text-anchor="middle">
@@ -51,7 +62,7 @@ export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[] | unde
           </g>
         ))}
         {lanes.map(([key, label], row) => (
-          <text key={key} class="lane" x="12" y={row * LANE_HEIGHT + 21}>
+          <text key={key} class="lane" x="12" y={row * laneHeight + (isWide ? 21 : 19)}>
             {label}
           </text>
         ))}
@@ -60,7 +71,7 @@ export function Timeline({ bars: tasks, startMs }: { bars: readonly Bar[] | unde
             key={index}
             class={`bar ${classOf(bar)}`}
             x={x(bar.startMs - startMs)}
-            y={(rowOf.get(keyOf(bar)) ?? 0) * LANE_HEIGHT + 8}
+            y={(rowOf.get(keyOf(bar)) ?? 0) * laneHeight + labelHeight + 8}
             width={Math.max(1.5, x(bar.endMs - startMs) - x(bar.startMs - startMs) - 1)}
             height={LANE_HEIGHT - 6}
           >

@@ -2,11 +2,11 @@
 
 import { formatCount, formatDuration, formatTime } from "@volley/driver/observe/units.js";
 import type { Computation, ComputationDetails, Overview, Step } from "@volley/driver/ui/page-data.js";
+import { Details } from "../components/details.js";
 import { OperatorGraph, PlanGraph } from "../components/plan-graph.js";
 import { metricOf, ProgressCharts } from "../components/progress-charts.js";
-import { Badge, computationLink, durationOf } from "../components/status.js";
+import { Badge, computationLink, computationText, durationOf } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
-import { useData } from "../data-source.js";
 import { JobTable } from "./jobs.js";
 
 const BATCHES_LISTED = 15;
@@ -19,6 +19,13 @@ const latest = (title: string, ...names: string[]): Column<Computation> =>
   numeric(
     title,
     ({ lastStep }) => names.map((name) => metricOf(lastStep, name)).find((value) => value !== undefined) ?? Number.NaN,
+    formatMetric,
+  );
+
+const rate = (title: string, name: string): Column<Computation> =>
+  numeric(
+    title,
+    ({ state, lastStep }) => (state === "idle" ? 0 : (metricOf(lastStep, name) ?? Number.NaN)),
     formatMetric,
   );
 
@@ -40,8 +47,8 @@ export function StreamingPage({ app }: { app: Overview }) {
   const rows = app.computations.filter(({ library }) => library === "streaming");
   const columns = [
     numeric<Computation>("Batches", ({ stepCount }) => stepCount),
-    latest("Input rows/s", "inputRowsPerSecond"),
-    latest("Processed rows/s", "processedRowsPerSecond"),
+    rate("Input rows/s", "inputRowsPerSecond"),
+    rate("Processed rows/s", "processedRowsPerSecond"),
   ];
   return <ListPage app={app} title="Streaming" empty="No streaming query has started." rows={rows} columns={columns} />;
 }
@@ -72,7 +79,7 @@ interface ListProps {
   readonly title: string;
   readonly empty?: string;
   readonly rows: readonly Computation[];
-  /** They follow the name. */
+  /** They follow the name and the state. */
   readonly columns: readonly Column<Computation>[];
 }
 
@@ -100,9 +107,9 @@ function ComputationTable({ app, title, empty = "None.", rows, columns }: ListPr
       empty={empty}
       rows={rows.toReversed()}
       columns={[
-        { title: "Name", value: ({ name, site }) => `${name} ${site}`, render: computationLink },
-        ...columns,
+        { title: "Name", value: computationText, render: computationLink },
         { title: "State", value: ({ state }) => state ?? "", render: ({ state }) => state && <Badge state={state} /> },
+        ...columns,
         numeric("Started", ({ startMs }) => startMs, formatTime),
         numeric("Duration", (computation) => durationOf(computation, app.nowMs), formatDuration),
         numeric("Jobs", ({ jobCount }) => jobCount),
@@ -111,15 +118,16 @@ function ComputationTable({ app, title, empty = "None.", rows, columns }: ListPr
   );
 }
 
-function LatestCharts({ app, computation: { computationId, library } }: { app: Overview; computation: Computation }) {
-  const { data } = useData<ComputationDetails>(`computations/${computationId}`, app);
-  return <ProgressCharts library={library} steps={data?.steps ?? []} />;
+function LatestCharts({ app, computation }: { app: Overview; computation: Computation }) {
+  return (
+    <Details<ComputationDetails> path={`computations/${computation.computationId}`} version={app}>
+      {({ steps }) => <ProgressCharts computation={computation} steps={steps} nowMs={app.nowMs} />}
+    </Details>
+  );
 }
 
 export function ComputationPage({ app, computation }: { app: Overview; computation: Computation }) {
-  const { computationId, library, state } = computation;
-  const { data } = useData<ComputationDetails>(`computations/${computationId}`, app);
-  const { text, error, plan, planStages, planOperators = [], steps = [] } = data ?? {};
+  const { computationId, state, error } = computation;
   const parts = app.computations.filter(({ parentId }) => parentId === computationId);
   const jobs = app.jobs.filter(({ computationIds }) => computationIds.includes(computationId));
   return (
@@ -128,9 +136,39 @@ export function ComputationPage({ app, computation }: { app: Overview; computati
         {computationLink(computation)} {state && <Badge state={state} />}{" "}
         <span class="muted">{formatDuration(durationOf(computation, app.nowMs))}</span>
       </h1>
-      {text && <pre class="query">{text}</pre>}
       {error && <pre class="error">{error}</pre>}
-      <ProgressCharts library={library} steps={steps} />
+      <Details<ComputationDetails> path={`computations/${computationId}`} version={app}>
+        {(details) => <Course computation={computation} details={details} nowMs={app.nowMs} />}
+      </Details>
+      {parts.length > 0 && <h2>Parts</h2>}
+      {parts.length > 0 && <ComputationTable app={app} title="Parts" rows={parts} columns={ALGORITHM_COLUMNS} />}
+      <h2>
+        Jobs{" "}
+        {jobs.length < computation.jobCount && (
+          <span class="muted">{`${jobs.length} of ${formatCount(computation.jobCount)} are retained`}</span>
+        )}
+      </h2>
+      <JobTable app={app} jobs={jobs} />
+    </>
+  );
+}
+
+/** The text, the steps and the plan of a computation. */
+function Course({
+  computation,
+  details,
+  nowMs,
+}: {
+  computation: Computation;
+  details: ComputationDetails;
+  nowMs: number;
+}) {
+  const { library, state } = computation;
+  const { text, plan, planStages, planOperators = [], steps } = details;
+  return (
+    <>
+      {text && <pre class="query">{text}</pre>}
+      <ProgressCharts computation={computation} steps={steps} nowMs={nowMs} />
       {library === "streaming" && <Batches steps={steps} />}
       {plan !== undefined && <h2>Plan</h2>}
       {planStages !== undefined && planStages.length > 0 && <PlanGraph stages={planStages} state={state} />}
@@ -142,15 +180,6 @@ export function ComputationPage({ app, computation }: { app: Overview; computati
           <pre>{plan}</pre>
         </details>
       )}
-      {parts.length > 0 && <h2>Parts</h2>}
-      {parts.length > 0 && <ComputationTable app={app} title="Parts" rows={parts} columns={ALGORITHM_COLUMNS} />}
-      <h2>
-        Jobs{" "}
-        {jobs.length < computation.jobCount && (
-          <span class="muted">{`${jobs.length} of ${formatCount(computation.jobCount)} are retained`}</span>
-        )}
-      </h2>
-      <JobTable app={app} jobs={jobs} />
     </>
   );
 }

@@ -1,8 +1,8 @@
 import { formatBytes, formatDuration } from "@volley/driver/observe/units.js";
 import type { Executor, ExecutorDetails, ExecutorSample, Overview } from "@volley/driver/ui/page-data.js";
+import { Details } from "../components/details.js";
 import { LineChart } from "../components/line-chart.js";
 import { numeric, Table } from "../components/table.js";
-import { useData } from "../data-source.js";
 
 /** The other executors have their charts on their own pages. */
 const CHARTED_MAX = 4;
@@ -34,10 +34,14 @@ export function ExecutorPage({ app, executor }: { app: Overview; executor: Execu
 }
 
 function History({ app, executor }: { app: Overview; executor: Executor }) {
-  const { data: { samples, output } = { samples: [], output: "" } } = useData<ExecutorDetails>(
-    `executors/${executor.index}`,
-    app,
+  return (
+    <Details<ExecutorDetails> path={`executors/${executor.index}`} version={app}>
+      {(details) => <Usage {...details} />}
+    </Details>
   );
+}
+
+function Usage({ samples, output }: ExecutorDetails) {
   const seriesOf = (name: string, key: keyof ExecutorSample) => ({
     name,
     points: samples.flatMap((sample) => (sample[key] === undefined ? [] : [[sample.timeMs, sample[key]] as const])),

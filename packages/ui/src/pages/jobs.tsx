@@ -1,12 +1,13 @@
 import { formatCount, formatDuration, formatTime } from "@volley/driver/observe/units.js";
-import type { Computation, Job, Overview, Stage, TaskDetails } from "@volley/driver/ui/page-data.js";
+import type { Computation, Job, Overview, Stage, State, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { useState } from "preact/hooks";
 import { AdviceList, adviceAbout } from "../components/advice.js";
+import { Details } from "../components/details.js";
 import { StageGraph } from "../components/stage-graph.js";
-import { Badge, computationLink, durationOf, ProgressBar } from "../components/status.js";
+import { Badge, computationLink, computationText, durationOf, ProgressBar, SlowRow } from "../components/status.js";
 import { numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
-import { cancelJob, useData } from "../data-source.js";
+import { cancelJob } from "../data-source.js";
 import { StageTable } from "./stages.js";
 
 /** Returns a function that lists a job's retained stages, each in the state that it had for that job. */
@@ -26,11 +27,50 @@ function stageCounts(stages: Job["stages"]): string {
   return [`${count("succeeded")}/${stages.length - count("skipped")}`, ...others].join(", ");
 }
 
+/** Counts the finished tasks. The share also includes the finished rows of those that are running. */
+function progressOf(stages: readonly Stage[]): { done: number; total: number; share: number } {
+  let done = 0;
+  let total = 0;
+  let reached = 0;
+  for (const { state, attempts, numTasks, rows } of stages) {
+    if (state === "skipped") continue;
+    const succeeded = Math.min(attempts.succeeded, numTasks);
+    done += succeeded;
+    total += numTasks;
+    reached += state === "running" && rows?.share !== undefined ? rows.share * numTasks : succeeded;
+  }
+  return { done, total, share: reached / Math.max(total, 1) };
+}
+
+function JobProgress({ stages, state }: { stages: readonly Stage[]; state: State }) {
+  const progress = progressOf(stages);
+  return (
+    <>
+      <ProgressBar {...progress} state={state} />
+      {state === "running" && <span class="muted"> {Math.floor(100 * progress.share)}%</span>}
+      {stages.map((stage) => (
+        <SlowRow key={stage.stageId} stage={stage} />
+      ))}
+    </>
+  );
+}
+
 export function JobsPage({ app }: { app: Overview }) {
+  const failedCount = app.computations.filter(
+    ({ state, jobCount, parentId }) => state === "failed" && jobCount === 0 && parentId === undefined,
+  ).length;
   return (
     <>
       <h1>Jobs</h1>
       <AdviceList advice={app.advice} />
+      {failedCount > 0 && (
+        <p class="notice">
+          <a href="#/failures">
+            {failedCount === 1 ? "1 action has" : `${formatCount(failedCount)} actions have`} failed without running a
+            job.
+          </a>
+        </p>
+      )}
       <JobTable app={app} jobs={app.jobs} groupsJobs />
     </>
   );
@@ -52,17 +92,12 @@ export function JobTable({ app, jobs, groupsJobs }: { app: Overview; jobs: reado
     row.jobs.push(job);
   }
   const stagesOf = stagesOfJobs(app);
-  const tasksOf = ({ jobs }: Row) => {
-    const stages = jobs.flatMap(stagesOf).filter(({ state }) => state !== "skipped");
-    const done = stages.reduce((sum, { attempts, numTasks }) => sum + Math.min(attempts.succeeded, numTasks), 0);
-    return { done, total: stages.reduce((sum, { numTasks }) => sum + numTasks, 0) };
-  };
   const subjectOf = ({ computation, jobs }: Row) => computation ?? jobs[0]!;
   const stateOf = (row: Row) => subjectOf(row).state ?? row.jobs.at(-1)!.state;
   return (
     <Table<Row>
       label="Jobs"
-      empty="No action has run yet."
+      empty="No job has run."
       rows={[...rows.values()].reverse()}
       columns={[
         {
@@ -72,7 +107,8 @@ export function JobTable({ app, jobs, groupsJobs }: { app: Overview; jobs: reado
         },
         {
           title: "Action",
-          value: (row) => `${subjectOf(row).name} ${row.computation?.site ?? ""} ${row.jobs[0]!.group ?? ""}`,
+          value: ({ computation, jobs: [job] }) =>
+            `${computation ? computationText(computation) : job!.name} ${job!.group ?? ""}`,
           render: ({ computation, jobs: [job] }) => (
             <>
               {computation ? computationLink(computation) : <a href={`#/jobs/${job!.jobId}`}>{job!.name}</a>}{" "}
@@ -87,8 +123,8 @@ export function JobTable({ app, jobs, groupsJobs }: { app: Overview; jobs: reado
         { title: "Stages", value: ({ jobs }) => stageCounts(jobs.flatMap(({ stages }) => stages)) },
         {
           title: "Tasks",
-          value: (row) => tasksOf(row).total,
-          render: (row) => <ProgressBar {...tasksOf(row)} state={stateOf(row)} />,
+          value: ({ jobs }) => progressOf(jobs.flatMap(stagesOf)).total,
+          render: (row) => <JobProgress stages={row.jobs.flatMap(stagesOf)} state={stateOf(row)} />,
         },
       ]}
     />
@@ -96,7 +132,6 @@ export function JobTable({ app, jobs, groupsJobs }: { app: Overview; jobs: reado
 }
 
 export function JobPage({ app, job }: { app: Overview; job: Job }) {
-  const { data: tasks } = useData<TaskDetails>(`jobs/${job.jobId}`, app);
   const stages = stagesOfJobs(app)(job);
   const computation = app.computations.find(({ computationId }) => computationId === job.computationIds.at(-1));
   const ownStages = stages.filter(({ state }) => state !== "skipped");
@@ -113,7 +148,9 @@ export function JobPage({ app, job }: { app: Overview; job: Job }) {
       <h2>Stage graph</h2>
       <StageGraph stages={stages} nowMs={app.nowMs} />
       <h2>Task timeline</h2>
-      <Timeline bars={tasks?.bars} startMs={job.startMs} />
+      <Details<TaskDetails> path={`jobs/${job.jobId}`} version={app}>
+        {({ bars }) => <Timeline bars={bars} startMs={job.startMs} />}
+      </Details>
       <h2>Stages</h2>
       <StageTable stages={stages} nowMs={app.nowMs} />
     </>

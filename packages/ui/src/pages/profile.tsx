@@ -1,12 +1,11 @@
 import { toCpuProfile } from "@volley/driver/observe/cpu-profile.js";
 import type { Overview } from "@volley/driver/ui/page-data.js";
 import type { CallNode } from "@volley/engine/lib/call-tree.js";
+import { Details } from "../components/details.js";
 import { Profile } from "../components/flame-graph.js";
-import { useData } from "../data-source.js";
 
 export function ProfilePage({ app }: { app: Overview }) {
-  const { data: nodes = [] } = useData<CallNode[]>("profile", app);
-  if (nodes.length === 0) {
+  if (!app.hasProfile) {
     return (
       <>
         <h1>Profile</h1>
@@ -18,16 +17,20 @@ export function ProfilePage({ app }: { app: Overview }) {
   }
   return (
     <>
-      <h1>
-        Profile
-        <button type="button" class="action" onClick={() => download(toCpuProfile(nodes))}>
-          Save as .cpuprofile
-        </button>
-      </h1>
-      <p class="muted">
-        All tasks that have ended. The page of each stage has its own flame graph. Click a frame to zoom.
-      </p>
-      <Profile nodes={nodes} />
+      <h1>Profile</h1>
+      <Details<CallNode[]> path="profile" version={app}>
+        {(nodes) => (
+          <>
+            <p class="muted">
+              All tasks that have ended. The page of each stage has its own flame graph. Click a frame to zoom.
+              <button type="button" class="action" onClick={() => download(toCpuProfile(nodes))}>
+                Save as .cpuprofile
+              </button>
+            </p>
+            <Profile nodes={nodes} />
+          </>
+        )}
+      </Details>
     </>
   );
 }

@@ -1,10 +1,13 @@
 /** The pages that consist of one table. */
 
-import { formatBytes, formatTime } from "@volley/driver/observe/units.js";
+import { formatBytes, formatCount, formatTime } from "@volley/driver/observe/units.js";
 import type { CachedRdd, Message, Overview } from "@volley/driver/ui/page-data.js";
 import { numeric, Table } from "../components/table.js";
 
 const formatShare = (share: number) => (Number.isNaN(share) ? "–" : `${Math.round(100 * share)}%`);
+
+const storageState = ({ state, earlier }: CachedRdd) =>
+  earlier === 0 ? state : `${state}, like ${formatCount(earlier)} before it`;
 
 export function StoragePage({ app }: { app: Overview }) {
   return (
@@ -18,6 +21,7 @@ export function StoragePage({ app }: { app: Overview }) {
           numeric("RDD", (rdd) => rdd.rddId),
           { title: "Name", value: (rdd) => rdd.name ?? "" },
           { title: "Created by", value: (rdd) => rdd.site ?? "" },
+          { title: "State", value: storageState },
           { title: "Level", value: (rdd) => rdd.level ?? "" },
           numeric("Partitions", (rdd) => rdd.partitions),
           numeric("Memory", (rdd) => rdd.memoryBytes, formatBytes),

@@ -2,12 +2,12 @@ import { formatRows } from "@volley/driver/observe/row-progress.js";
 import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
+import { Details } from "../components/details.js";
 import { Profile } from "../components/flame-graph.js";
 import { RunningTasks } from "../components/running-tasks.js";
-import { Badge, durationOf, ProgressBar } from "../components/status.js";
+import { Badge, durationOf, ProgressBar, SlowRow } from "../components/status.js";
 import { type Column, numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
-import { useData } from "../data-source.js";
 import { ClosureCards } from "./closures.js";
 
 const METRICS = [
@@ -62,13 +62,17 @@ export function StageTable({ stages, nowMs }: { stages: readonly Stage[]; nowMs:
   );
 }
 
-function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Stage }) {
+function TaskCounts({ stage }: { stage: Stage }) {
+  const { attempts, numTasks, state, rows } = stage;
   if (state === "skipped") return <>–</>;
   const others = (["running", "failed", "killed"] as const).filter((name) => attempts[name] > 0);
   return (
     <>
       <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} share={rows?.share} />
-      {others.map((name) => `, ${attempts[name]} ${name === "running" && state === "unfinished" ? state : name}`)}
+      {others.map(
+        (name) =>
+          `, ${attempts[name]} ${name === "running" && (state === "unfinished" || state === "unknown") ? state : name}`,
+      )}
       {rows && (
         <div class="muted">
           Rows:{" "}
@@ -77,12 +81,12 @@ function TaskCounts({ stage: { attempts, numTasks, state, rows } }: { stage: Sta
           )}
         </div>
       )}
+      <SlowRow stage={stage} />
     </>
   );
 }
 
 export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
-  const { data: tasks } = useData<TaskDetails>(`stages/${stage.stageId}`, app);
   const sites = [...stage.operators, stage.name];
   const closures = app.closures.filter(({ site }) => sites.includes(site));
   return (
@@ -92,19 +96,31 @@ export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
       </h1>
       <AdviceList advice={adviceAbout([stage], app.advice)} />
       <StageTable stages={[stage]} nowMs={app.nowMs} />
-      <RunningTasks tasks={tasks?.running ?? []} />
       <h2>Operators</h2>
       <pre>{sites.join("\n")}</pre>
-      {tasks?.profile?.[0] && <h2>Profile</h2>}
-      {tasks?.profile?.[0] && <Profile nodes={tasks.profile} />}
+      <Details<TaskDetails> path={`stages/${stage.stageId}`} version={app}>
+        {(tasks) => <StageTasks stage={stage} tasks={tasks} />}
+      </Details>
+      <h2>Closures</h2>
+      <ClosureCards closures={closures} />
+    </>
+  );
+}
+
+function StageTasks({ stage, tasks }: { stage: Stage; tasks: TaskDetails }) {
+  return (
+    <>
+      <RunningTasks tasks={stage.state === "unknown" ? [] : (tasks.running ?? [])} />
+      {tasks.profile?.[0] && <h2>Profile</h2>}
+      {tasks.profile?.[0] && <Profile nodes={tasks.profile} />}
       <h2>Task timeline</h2>
-      <Timeline bars={tasks?.bars} startMs={stage.startMs ?? 0} />
+      <Timeline bars={tasks.bars} startMs={stage.startMs ?? 0} />
       <h2>Distribution over the tasks</h2>
-      <Quartiles quartiles={tasks?.quartiles} />
+      <Quartiles quartiles={tasks.quartiles} stage={stage} />
       <h2>Slowest tasks</h2>
       <Table<Task>
         label="Slowest tasks"
-        rows={tasks?.slowest ?? []}
+        rows={tasks.slowest ?? []}
         columns={[
           ...ATTEMPT_COLUMNS,
           ...MEASURES.map(({ name, title, format }) => numeric<Task>(title, (task) => task[name], format)),
@@ -113,20 +129,19 @@ export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
       <h2>Latest failed attempts</h2>
       <Table<Task>
         label="Failed attempts"
-        rows={tasks?.failures ?? []}
+        rows={tasks.failures ?? []}
         columns={[...ATTEMPT_COLUMNS, { title: "Error", value: (task) => task.error ?? "" }]}
       />
-      <h2>Closures</h2>
-      <ClosureCards closures={closures} />
     </>
   );
 }
 
-function Quartiles({ quartiles }: Pick<TaskDetails, "quartiles">) {
+function Quartiles({ quartiles, stage }: Pick<TaskDetails, "quartiles"> & { stage: Stage }) {
+  const isKnownEmpty = stage.attempts.succeeded === 0 && stage.state !== "unknown";
   return (
     <Table<(typeof MEASURES)[number]>
       label="Distribution"
-      empty="No task has succeeded."
+      empty={isKnownEmpty ? "No task has succeeded." : "The times of its tasks are not available."}
       rows={quartiles === undefined ? [] : MEASURES}
       columns={[
         { title: "Metric", value: ({ title }) => title },

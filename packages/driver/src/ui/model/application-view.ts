@@ -11,6 +11,7 @@ import { formatCount } from "../../observe/units.js";
 import type {
   Advice,
   Closure,
+  Computation,
   ComputationDetails,
   Executor,
   ExecutorDetails,
@@ -82,7 +83,7 @@ export class ApplicationView {
         return;
       case "applicationEnd":
         this.#hasEnded = true;
-        return;
+        return this.#computations.applicationEnded(event);
       case "configuration":
         this.#options = event.options;
         return;
@@ -114,6 +115,8 @@ export class ApplicationView {
         return this.#computations.planned(event);
       case "libraryProgress":
         return this.#computations.progressed(event);
+      case "libraryStep":
+        return this.#computations.stepChanged(event);
       case "computationStart":
         return this.#computations.started(event);
       case "computationEnd":
@@ -148,7 +151,7 @@ export class ApplicationView {
       executors: Array.from(this.#executors.values(), (executor) => this.#withoutQueued(this.#stopped(executor))),
       storage: this.#storage.list(),
       closures: [...this.#closures.values()],
-      computations: this.#computations.list().map(settle),
+      computations: this.#withIdleStreams(this.#computations.list().map(settle)),
       hasProfile: this.#profile.nodes.length > 0,
       advice: this.#advice,
       options: this.#options,
@@ -187,6 +190,12 @@ export class ApplicationView {
   /** Returns the merged profile of all tasks. */
   profile(): readonly CallNode[] {
     return this.#profile.nodes;
+  }
+
+  #withIdleStreams(computations: readonly Computation[]): Computation[] {
+    const busy = this.#jobs.busyComputations();
+    const isIdle = (one: Computation) => !busy.has(one.computationId) && this.#computations.isIdle(one, this.#nowMs);
+    return computations.map((one) => (isIdle(one) ? { ...one, state: "idle" } : one));
   }
 
   /** After an uncaught failure, the process exits before its executors report the end of the tasks that it has killed. */

@@ -1,6 +1,6 @@
 import type { EventOf } from "../../observe/events.js";
 import type { Computation, ComputationDetails, Step } from "../page-data.js";
-import { withoutEmptyBatches } from "./empty-batches.js";
+import { IDLE_AFTER_MS, withoutEmptyBatches } from "./empty-batches.js";
 
 /** This many finished computations are kept per library, so that a stream's queries do not displace a model's fit. */
 const FINISHED_MAX = 200;
@@ -14,6 +14,10 @@ interface Entry {
   readonly details: { -readonly [K in keyof ComputationDetails]: ComputationDetails[K] } & { steps: Step[] };
   /** Every `stride`-th step is kept, and the last one. */
   stride: number;
+  /** When a stream last finished a batch with input, or else its start. */
+  lastInputMs: number;
+  /** Whether it is in a step that takes long, as when it waits for its sink. */
+  isInLongStep?: boolean;
 }
 
 /** The queries, fits and graph algorithms of an application. */
@@ -24,18 +28,38 @@ export class ComputationsView {
   #implicitCount = 0;
 
   started(event: EventOf<"computationStart">): void {
-    const { computationId, parentId, library, name, text, timeMs } = event;
+    const { computationId, parentId, library, name, text, description, timeMs } = event;
     // A library starts its own parts after an await, where the stack no longer has the user's call.
     const parent = this.#entries.get(parentId ?? -1)?.computation;
     const site = parent?.library === library ? parent.site : event.site;
-    this.#add({ computationId, parentId, library, name, site, startMs: timeMs, state: "running" }, text);
+    this.#add({ computationId, parentId, library, name, site, description, startMs: timeMs, state: "running" }, text);
   }
 
   ended({ computationId, outcome, message, timeMs }: EventOf<"computationEnd">): void {
     const entry = this.#entries.get(computationId);
     if (entry === undefined) return;
-    Object.assign(entry.computation, { state: outcome, endMs: timeMs });
-    entry.details.error = message;
+    Object.assign(entry.computation, { state: outcome, endMs: timeMs, error: message });
+  }
+
+  /** A context that stops ends its computations, but closes its log before they have noticed. */
+  applicationEnded({ timeMs }: EventOf<"applicationEnd">): void {
+    for (const computation of this.list()) {
+      if (computation.state !== "running") continue;
+      computation.state = computation.library === "streaming" ? "stopped" : "cancelled";
+      computation.endMs = timeMs;
+    }
+  }
+
+  stepChanged({ computationId, startMs }: EventOf<"libraryStep">): void {
+    const entry = this.#entries.get(computationId ?? -1);
+    if (entry !== undefined) entry.isInLongStep = startMs !== undefined;
+  }
+
+  /** A stream without input runs no batch, and so reports nothing. Only the time tells that its last rates are over. */
+  isIdle({ computationId, library, state }: Computation, nowMs: number): boolean {
+    const entry = this.#entries.get(computationId);
+    if (entry === undefined || library !== "streaming" || state !== "running") return false;
+    return entry.isInLongStep !== true && nowMs - entry.lastInputMs >= IDLE_AFTER_MS;
   }
 
   /** Counts a job for its computation and the enclosing ones, and returns their ids, outermost first. */
@@ -64,6 +88,7 @@ export class ComputationsView {
     const step = { timeMs: event.timeMs, metrics: event.metrics };
     if (computation.stepCount > 0 && (computation.stepCount - 1) % entry.stride !== 0) details.steps.pop();
     computation.stepCount++;
+    if (event.metrics["numInputRows"] !== 0) entry.lastInputMs = event.timeMs;
     computation.lastStep = step;
     details.steps.push(step);
     if (computation.library === "streaming") computation.lastStep = withoutEmptyBatches(details.steps).at(-1) ?? step;
@@ -99,6 +124,7 @@ export class ComputationsView {
       computation: { ...start, summary, jobCount: 0, stepCount: 0 },
       details: { text, steps: [] },
       stride: 1,
+      lastInputMs: start.startMs,
     };
     this.#entries.set(start.computationId, entry);
     const finished = this.list().filter(({ library, state }) => library === start.library && state !== "running");

@@ -1,7 +1,7 @@
 import type { Step } from "../page-data.js";
 
 /** A query that has had no input for this long is shown as idle. */
-const IDLE_AFTER_MS = 10_000;
+export const IDLE_AFTER_MS = 10_000;
 
 /**
  * Returns the batches of a streaming query as its charts show them. A batch without input, such as the one that follows
@@ -24,4 +24,11 @@ export function withoutEmptyBatches(steps: readonly Step[]): Step[] {
     skipped = 0;
   }
   return kept;
+}
+
+/** Returns the points that continue the chart of an idle query's rates, at zero from its last batch until now. */
+export function idleSteps(steps: readonly Step[], nowMs: number): Step[] {
+  const last = steps.at(-1);
+  const metrics = { inputRowsPerSecond: 0, processedRowsPerSecond: 0 };
+  return last === undefined ? [] : [last.timeMs, nowMs].map((timeMs) => ({ timeMs, metrics }));
 }

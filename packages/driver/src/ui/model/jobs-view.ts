@@ -140,9 +140,17 @@ export class JobsView {
 
   stages(): Stage[] {
     const isBusy = this.#isBusy();
-    return [...this.#stages.values()].map((stage) =>
-      stage.state === "pending" && !isBusy ? { ...stage, state: "not run" } : stage,
-    );
+    return [...this.#stages.values()].map((stage) => {
+      const slowRowMs = stage.state === "running" ? this.#rows.get(stage)?.slowRowMs() : undefined;
+      if (slowRowMs !== undefined) return { ...stage, slowRowMs };
+      return stage.state === "pending" && !isBusy ? { ...stage, state: "not run" } : stage;
+    });
+  }
+
+  /** Returns the ids of the computations that have a running job. */
+  busyComputations(): Set<number> {
+    const running = [...this.#jobs.values()].filter(({ job }) => job.state === "running");
+    return new Set(running.flatMap(({ job }) => job.computationIds));
   }
 
   /** Keeps a stream or a long algorithm from displacing all other jobs and their stages. */
