@@ -89,20 +89,37 @@ function isPlainData(root: object | null): boolean {
   for (const part of parts) {
     if (typeof part === "function" || types.isProxy(part)) return false;
     if (typeof part !== "object" || part === null) continue;
-    const prototype = Object.getPrototypeOf(part) as object | null;
-    const isTypedArray = prototype !== null && Object.getPrototypeOf(prototype) === TYPED_ARRAY_PROTOTYPE;
-    if (!isTypedArray && !PLAIN_PROTOTYPES.has(prototype)) return false;
-    // A global or sticky regular expression stores its position between calls.
-    if (types.isRegExp(part) && /[gy]/.test(part.flags)) return false;
-    const collection = types.isMap(part) || types.isSet(part) ? part : undefined;
-    budget -= collection?.size ?? (isTypedArray || Array.isArray(part) ? (part as unknown[]).length : 0);
-    if (budget < 0) return false;
-    for (const key of Reflect.ownKeys(part)) {
-      const descriptor = Object.getOwnPropertyDescriptor(part, key) as PropertyDescriptor;
-      if (!("value" in descriptor) || (!Array.isArray(part) && !isTypedArray && --budget < 0)) return false;
-      parts.add(descriptor.value);
-    }
-    for (const [key, value] of collection?.entries() ?? []) parts.add(key).add(value);
+    if (!isPlainContainer(part)) return false;
+    budget -= sizeOf(part);
+    const contents = budget < 0 ? undefined : contentsOf(part);
+    if (contents === undefined) return false;
+    for (const content of contents) parts.add(content);
   }
   return true;
+}
+
+function isPlainTypedArray(object: object): boolean {
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  return prototype !== null && Object.getPrototypeOf(prototype) === TYPED_ARRAY_PROTOTYPE;
+}
+
+function isPlainContainer(object: object): boolean {
+  if (!isPlainTypedArray(object) && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(object))) return false;
+  // A global or sticky regular expression stores its position between calls.
+  return !(types.isRegExp(object) && /[gy]/.test(object.flags));
+}
+
+/** Counts the entries of a container without listing those of an array, a Map or a Set, which may be very many. */
+function sizeOf(container: object): number {
+  if (isPlainTypedArray(container) || Array.isArray(container)) return (container as unknown[]).length;
+  const entries = types.isMap(container) || types.isSet(container) ? container.size : 0;
+  return entries + Reflect.ownKeys(container).length;
+}
+
+/** Returns undefined if the container has an accessor. */
+function contentsOf(container: object): unknown[] | undefined {
+  const descriptors = Reflect.ownKeys(container).map((key) => Object.getOwnPropertyDescriptor(container, key) ?? {});
+  if (!descriptors.every((descriptor) => "value" in descriptor)) return undefined;
+  const entries = types.isMap(container) || types.isSet(container) ? [...container.entries()] : [];
+  return [...descriptors.map(({ value }) => value), ...entries.flat()];
 }

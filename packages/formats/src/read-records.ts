@@ -408,50 +408,17 @@ function isRepeatable({ badRecords, schema }: ReadSettings): boolean {
 }
 
 function readSettings(context: VolleyContext, format: FileFormat, method: string, options: ReadOptions): ReadSettings {
-  const { header = true, multiLine = true, badRecords = "fail", nullValue = "" } = options;
+  const { header = true, multiLine = true, badRecords = "fail" } = options;
   const schema = options.schema as ZodSchema | undefined;
-  const { timeZone = "UTC" } = options;
-  const declared = schema === undefined ? undefined : typeOfSchema(schema, "in");
-  const isZoned =
-    declared !== undefined && timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
-  const type = isZoned ? withTimeZone(declared, timeZone) : declared;
-  if (format !== "json" && type !== undefined && (type.kind !== "struct" || type.isTuple === true))
-    throw invalidOptions(method, "schema must describe an object, such as z.object({ id: z.number() })");
-  if (format === "csv" && type?.kind === "struct" && !header) {
-    const names = type.fields.map(({ name }) => name);
-    const [key] = reorderedKeys(names);
-    if (key !== undefined)
-      throw invalidOptions(
-        method,
-        `without a header, the schema goes by position, and has the order ${names.join(", ")}. ` +
-          `JavaScript moves keys such as "${key}" to the front of an object. Use names such as "y${key}"`,
-      );
-  }
+  const { type, isZoned } = declaredType(format, method, options);
   warnOfRepeatedTransforms(schema, "reader", method);
-  const { skip, footer, decimal, dateFormat, timestampFormat } = options;
-  for (const [name, given] of Object.entries({ dateFormat, timestampFormat })) {
-    if (given !== undefined && !isDateFormat(given))
-      throw invalidOptions(method, `${name} needs a year, and may have ${DIRECTIVE_NAMES.join(" ")} once each`);
-  }
-  if (type === undefined && (decimal ?? dateFormat ?? timestampFormat) !== undefined)
-    throw invalidOptions(
-      method,
-      "decimal, dateFormat and timestampFormat need a schema, because all fields are text without one",
-    );
-  // Settings that are not stated have no key, because `durable` compares them with those of earlier versions.
-  const layout = Object.entries({ skip, footer, decimal, dateFormat, timestampFormat }).filter(
-    ([, it]) => it !== undefined,
-  );
-  const canonical = canonicalEncoding(options.encoding ?? "utf-8");
-  const named = canonical === "utf-8" ? undefined : canonical;
-  if (named !== undefined && !/^\p{ASCII}*$/u.test(nullValue))
-    throw invalidOptions(method, "nullValue must be ASCII unless the encoding is UTF-8");
-  // Text with one byte per character can be split first and decoded later.
-  const encoding = named !== undefined && singleByteDecoder(named) !== undefined ? named : undefined;
+  const layout = statedLayout(method, options, type !== undefined);
+  const { encoding, transcodedFrom } = decodingOf(method, options);
+  const hasDefaultSep = options.sep === undefined;
   return {
     format,
     encoding,
-    transcodedFrom: encoding === undefined ? named : undefined,
+    transcodedFrom,
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: options.columns?.slice(),
@@ -465,16 +432,56 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     ...(format === "json" && options.multiLine === false && { isJsonLines: true }),
     csv:
       format === "csv"
-        ? {
-            ...csvCharacters(options, method),
-            encoding,
-            header,
-            multiLine,
-            hasDefaultSep: options.sep === undefined,
-            ...Object.fromEntries(layout),
-          }
+        ? { ...csvCharacters(options, method), encoding, header, multiLine, hasDefaultSep, ...layout }
         : undefined,
   };
+}
+
+/** Returns the type of the schema. It `isZoned` if it has dates that text gives in another zone than UTC. */
+function declaredType(format: FileFormat, method: string, options: ReadOptions) {
+  const { timeZone = "UTC", header = true } = options;
+  const schema = options.schema as ZodSchema | undefined;
+  if (schema === undefined) return { type: undefined, isZoned: false };
+  const declared = typeOfSchema(schema, "in");
+  const isZoned = timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
+  const type = isZoned ? withTimeZone(declared, timeZone) : declared;
+  if (format === "json") return { type, isZoned };
+  if (type.kind !== "struct" || type.isTuple === true)
+    throw invalidOptions(method, "schema must describe an object, such as z.object({ id: z.number() })");
+  const names = type.fields.map(({ name }) => name);
+  const [key] = format === "csv" && !header ? reorderedKeys(names) : [];
+  if (key !== undefined)
+    throw invalidOptions(
+      method,
+      `without a header, the schema goes by position, and has the order ${names.join(", ")}. ` +
+        `JavaScript moves keys such as "${key}" to the front of an object. Use names such as "y${key}"`,
+    );
+  return { type, isZoned };
+}
+
+/** A setting that is not stated gets no key, because `durable` compares the result with that of earlier versions. */
+function statedLayout(method: string, options: ReadOptions, hasSchema: boolean): object {
+  const { skip, footer, decimal, dateFormat, timestampFormat } = options;
+  for (const [name, given] of Object.entries({ dateFormat, timestampFormat })) {
+    if (given !== undefined && !isDateFormat(given))
+      throw invalidOptions(method, `${name} needs a year, and may have ${DIRECTIVE_NAMES.join(" ")} once each`);
+  }
+  if (!hasSchema && (decimal ?? dateFormat ?? timestampFormat) !== undefined)
+    throw invalidOptions(
+      method,
+      "decimal, dateFormat and timestampFormat need a schema, because all fields are text without one",
+    );
+  const all = Object.entries({ skip, footer, decimal, dateFormat, timestampFormat });
+  return Object.fromEntries(all.filter(([, value]) => value !== undefined));
+}
+
+/** Text with one byte per character, such as Latin-1, is split first and decoded later. Any other is first turned into UTF-8. */
+function decodingOf(method: string, { encoding, nullValue = "" }: ReadOptions) {
+  const name = canonicalEncoding(encoding ?? "utf-8");
+  if (name === undefined || name === "utf-8") return {};
+  if (!/^\p{ASCII}*$/u.test(nullValue))
+    throw invalidOptions(method, "nullValue must be ASCII unless the encoding is UTF-8");
+  return singleByteDecoder(name) === undefined ? { transcodedFrom: name } : { encoding: name };
 }
 
 interface PartitionRequest extends Pick<ReadOptions, "findings"> {

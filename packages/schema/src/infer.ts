@@ -193,27 +193,33 @@ function itemOf(summary: Summary & { kind: "list" | "tuple" }, widens: boolean):
 
 /** Covers both summaries without modifying them. With `widens`, whole numbers may join bigints. */
 function merge(a: Summary, b: Summary, widens: boolean): Summary {
-  const { example } = a;
   if (a.kind === "mixed" || b.kind === "null") return a;
   if (b.kind === "mixed" || a.kind === "null") return b;
+  const merged = mergeContainers(a, b, widens) ?? mergeScalars(a, b, widens);
+  return merged ?? { kind: "mixed", example: a.example, other: b.example };
+}
+
+/** Arrays of one length stay a tuple: `[1, "a"]` and `[2, "b"]`. With `[3]`, they become a list. */
+function mergeContainers(a: Summary, b: Summary, widens: boolean): Summary | undefined {
+  const { example } = a;
   if (a.kind === "tuple" && b.kind === "tuple" && a.elements.length === b.elements.length)
     return { kind: "tuple", elements: a.elements.map((element, i) => merge(element, b.elements[i]!, widens)), example };
   if ((a.kind === "tuple" || a.kind === "list") && (b.kind === "tuple" || b.kind === "list"))
     return { kind: "list", item: merge(itemOf(a, widens), itemOf(b, widens), widens), example };
   if (a.kind === "map" && b.kind === "map")
     return { kind: "map", key: merge(a.key, b.key, widens), value: merge(a.value, b.value, widens), example };
-  if (a.kind === "struct" && b.kind === "struct") {
-    const fields = new Map(a.fields);
-    for (const [name, field] of b.fields) fields.set(name, merge(fields.get(name) ?? NULL, field, widens));
-    return { kind: "struct", fields, example };
-  }
+  if (a.kind !== "struct" || b.kind !== "struct") return undefined;
+  const fields = new Map(a.fields);
+  for (const [name, field] of b.fields) fields.set(name, merge(fields.get(name) ?? NULL, field, widens));
+  return { kind: "struct", fields, example };
+}
+
+function mergeScalars(a: Summary, b: Summary, widens: boolean): Summary | undefined {
   if (a.kind === "date" && b.kind === "date") return a.areDays ? b : a;
-  if ("width" in a && "width" in b) {
-    if (a.kind === b.kind) return a.width < b.width ? b : a;
-    const [number, bigint] = a.kind === "number" ? [a, b] : [b, a];
-    if (widens && number.width < WIDEST) return bigint;
-  }
-  return a.kind === b.kind ? a : { kind: "mixed", example, other: b.example };
+  if (!("width" in a && "width" in b)) return a.kind === b.kind ? a : undefined;
+  if (a.kind === b.kind) return a.width < b.width ? b : a;
+  const [number, bigint] = a.kind === "number" ? [a, b] : [b, a];
+  return widens && number.width < WIDEST ? bigint : undefined;
 }
 
 function hasMixed(summary: Summary): boolean {

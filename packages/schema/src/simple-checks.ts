@@ -53,24 +53,36 @@ function scalarChecks({ _zod: { def } }: ZodSchema): FieldChecks | undefined {
   const lengths: Bound[] = [];
   // A format such as `z.int()` is both a schema and a check.
   const own = def.check === undefined && def.format === undefined ? [] : [def];
-  for (const one of [...own, ...(def.checks ?? []).map((check) => check._zod.def)]) {
-    const { check, format, value, inclusive } = one;
-    if (def.type === "number" && check === "number_format") {
-      if (format === "uint32") bounds.push({ operator: ">=", limit: 0 }, { operator: "<", limit: 2 ** 32 });
-      // The type of the field states the other two formats.
-      else if (format !== "safeint" && format !== "int32") return undefined;
-    } else if (check === "greater_than" || check === "less_than") {
-      const limit = limitOf(def.type, value);
-      if (limit === undefined) return undefined;
-      bounds.push({ operator: `${check === "less_than" ? "<" : ">"}${inclusive === true ? "=" : ""}`, limit });
-    } else {
-      const limit = one.minimum ?? one.maximum ?? one.length;
-      const operators = LENGTH_OPERATORS.get(check);
-      if (def.type !== "string" || operators === undefined || !Number.isSafeInteger(limit)) return undefined;
-      for (const operator of operators) lengths.push({ operator, limit: limit! });
-    }
+  for (const check of [...own, ...(def.checks ?? []).map(({ _zod }) => _zod.def)]) {
+    const isOfLength = def.type === "string" && LENGTH_OPERATORS.has(check.check);
+    const found = isOfLength ? lengthBounds(check) : valueBounds(def.type, check);
+    if (found === undefined) return undefined;
+    (isOfLength ? lengths : bounds).push(...found);
   }
   return { bounds, lengths };
+}
+
+type ZodCheck = NonNullable<ZodSchema["_zod"]["def"]["checks"]>[number]["_zod"]["def"];
+
+function valueBounds(type: string, { check, format, value, inclusive }: ZodCheck): Bound[] | undefined {
+  if (type === "number" && check === "number_format") {
+    if (format === "uint32")
+      return [
+        { operator: ">=", limit: 0 },
+        { operator: "<", limit: 2 ** 32 },
+      ];
+    // The type of the field states these two formats.
+    return format === "safeint" || format === "int32" ? [] : undefined;
+  }
+  const limit = check === "greater_than" || check === "less_than" ? limitOf(type, value) : undefined;
+  if (limit === undefined) return undefined;
+  return [{ operator: `${check === "less_than" ? "<" : ">"}${inclusive === true ? "=" : ""}`, limit }];
+}
+
+function lengthBounds({ check, minimum, maximum, length }: ZodCheck): Bound[] | undefined {
+  const limit = minimum ?? maximum ?? length;
+  if (limit === undefined || !Number.isSafeInteger(limit)) return undefined;
+  return LENGTH_OPERATORS.get(check)?.map((operator) => ({ operator, limit }));
 }
 
 const LENGTH_OPERATORS = new Map<string | undefined, readonly Bound["operator"][]>([

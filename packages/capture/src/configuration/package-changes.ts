@@ -83,13 +83,9 @@ function findChange(access: PackageAccess, root: string): PackageChange | undefi
 }
 
 function changeByCall(access: PackageAccess, root: string, members: readonly Member[]): PackageChange | undefined {
-  const { path, result, isIndirect, hasTarget, isPlugin } = access;
+  const { result, isIndirect, hasTarget, runs } = access;
   if (isIndirect && members.length === 0) return undefined;
-  const name = path.at(-1) ?? access.name;
-  const isAction = ACTS.test(name) || path.at(-2) === "assert" || (hasTarget && CHANGES_TARGET.test(name));
-  const isAnnounced = !isAction && CONFIGURES.test(name);
-  // `axiosRetry(client)` changes only the client, which is sent by value.
-  const isStatement = isDropped(result) && (isAnnounced || (result === "dropped" && !isAction && !isPlugin));
+  const { name, isAnnounced, isStatement } = shapeOfCall(access);
   const analyze = (depth: number) =>
     withInspector((inspector) => {
       const changes = new Changes(inspector);
@@ -98,21 +94,32 @@ function changeByCall(access: PackageAccess, root: string, members: readonly Mem
       return members.some(writes) ? changes : undefined;
     });
   const changes = analyze(result === "used" ? 1 : DEPTH_MAX);
-  if (changes !== undefined) {
-    const isDeliberate = isStatement || isAnnounced || (isDropped(result) && analyze(1) !== undefined);
-    const mayWorkOnRow = access.runs === "either" && hasTarget && !isAnnounced && analyze(1) === undefined;
-    return {
-      roots: changes.roots.add(root),
-      isDeliberate,
-      isGuess: false,
-      isCopyable: !changes.isGlobal,
-      mayWorkOnRow,
-    };
-  }
-  if (!isStatement) return undefined;
+  if (changes === undefined) return isStatement ? unseenChange(access, root, name, isAnnounced) : undefined;
+  const isDeliberate = isStatement || isAnnounced || (isDropped(result) && analyze(1) !== undefined);
+  const mayWorkOnRow = runs === "either" && hasTarget && !isAnnounced && analyze(1) === undefined;
+  return { roots: changes.roots.add(root), isDeliberate, isGuess: false, isCopyable: !changes.isGlobal, mayWorkOnRow };
+}
+
+/** The name of `dayjs.extend(utc)` announces a configuration. A statement is a call that is made for its effect on the package. */
+function shapeOfCall({ path, name: called, result, hasTarget, isPlugin }: PackageAccess) {
+  const name = path.at(-1) ?? called;
+  const isAction = ACTS.test(name) || path.at(-2) === "assert" || (hasTarget && CHANGES_TARGET.test(name));
+  const isAnnounced = !isAction && CONFIGURES.test(name);
+  // `axiosRetry(client)` changes only the client, which is sent by value.
+  const isStatement = isDropped(result) && (isAnnounced || (result === "dropped" && !isAction && !isPlugin));
+  return { name, isAnnounced, isStatement };
+}
+
+/** Returns what a statement is assumed to change if no write was found in the function that it calls. */
+function unseenChange(
+  access: PackageAccess,
+  root: string,
+  name: string,
+  isAnnounced: boolean,
+): PackageChange | undefined {
   if (hasAddon(root)) return { roots: new Set([root]), isDeliberate: true, isGuess: false, isCopyable: false };
   // `fs.ensureDirSync(out)` is treated like its awaited form.
-  const hasOtherEffect = isIndirect || name.endsWith("Sync");
+  const hasOtherEffect = access.isIndirect || name.endsWith("Sync");
   if (access.runs === "either" || (hasOtherEffect && !isAnnounced)) return undefined;
   return { roots: withDependencies(root), isDeliberate: true, isGuess: true, isCopyable: true };
 }

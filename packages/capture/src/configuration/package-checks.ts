@@ -16,12 +16,18 @@ import { hasGlobalState, readsAddedGlobal } from "./global-state.js";
 import {
   configurationError,
   FETCH_PACKAGE,
+  type LostConfiguration,
   lostConfigurations,
   lostStateWarning,
   unseenConfigurationWarning,
 } from "./lost-configurations.js";
 import type { PackageAccess } from "./package-accesses.js";
-import { type Configuration, isMainImport, programConfiguration } from "./package-configuration.js";
+import {
+  type Configuration,
+  isMainImport,
+  type ProgramConfiguration,
+  programConfiguration,
+} from "./package-configuration.js";
 
 export const PROGRAM_CONFIGURATION: PackageConfiguration = {
   recordEntryFiles: () => void programConfiguration(),
@@ -65,16 +71,13 @@ function checkStatements(
   operators: () => readonly string[],
 ): void {
   const { packages, namedPackages: named } = run;
-  const { setups, warnOnce } = run.options;
+  const { setups } = run.options;
   const sources = functions.map(({ text }) => text);
   const all = new Set([...named, ...(setups?.packages ?? [])]);
   const copied = new Set(packages.roots);
-  const isAsync = ({ analysis }: FunctionCapture) => analysis.info.isAsync;
   const hasPackages = all.size + copied.size > 0;
   const mayFetch =
-    (sources.some((source) => source.includes("fetch")) ||
-      (hasPackages && (functions.some(isAsync) || operators().some((name) => name.endsWith("Async"))))) &&
-    requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
+    mayCallFetch(functions, operators, hasPackages) && requiredFiles().some((file) => file.includes(FETCH_PACKAGE));
   const loads = functions.some(loadsModules);
   if (!hasPackages && !mayFetch && !loads) return;
   const program = programConfiguration();
@@ -83,15 +86,7 @@ function checkStatements(
     if (isChangedInArrayMethod(program.of(root), sources)) packages.restartWith([root]);
   }
   const sent = { sources: [...sources, ...(setups?.sources ?? [])], named: all, copied, mayFetch };
-  for (const lost of lostConfigurations(program, sent)) {
-    const { target, loader, isCopyable, roots, access } = lost;
-    if (packages.needsNoConfiguration(target) || packages.needsNoConfiguration(lost.root)) continue;
-    if (isCopyable && named.has(target) && packages.canCopy(target) && loader === target)
-      packages.restartWith([target, ...roots]);
-    const doubt = doubtAbout(access);
-    if (doubt === undefined) throw configurationError(lost, program);
-    warnOnce?.("PACKAGE_NOT_CHECKED", target, () => `${doubt}, ${configurationError(lost, program).message}`);
-  }
+  for (const lost of lostConfigurations(program, sent)) copyOrReport(run, lost, program);
   const imported = program.loadedBy((text) => loads && sources.some((source) => source.includes(text))).packages;
   for (const root of new Set([...named, ...imported])) {
     if (program.isHidden(root))
@@ -101,6 +96,29 @@ function checkStatements(
         "and Volley cannot see configuration through a bundler, a table of modules or a computed import()",
       );
   }
+}
+
+/** A function may call `fetch` itself, or wait for a package that does. */
+function mayCallFetch(
+  functions: readonly FunctionCapture[],
+  operators: () => readonly string[],
+  hasPackages: boolean,
+): boolean {
+  if (functions.some(({ text }) => text.includes("fetch"))) return true;
+  if (!hasPackages) return false;
+  return functions.some(({ analysis }) => analysis.info.isAsync) || operators().some((name) => name.endsWith("Async"));
+}
+
+/** Handles a statement that configures a package only on the driver. A copy of the package keeps its effect, if one can be made. */
+function copyOrReport(run: CaptureRun, lost: LostConfiguration, program: ProgramConfiguration): void {
+  const { packages, namedPackages } = run;
+  const { target, loader, isCopyable, roots, access } = lost;
+  if (packages.needsNoConfiguration(target) || packages.needsNoConfiguration(lost.root)) return;
+  if (isCopyable && namedPackages.has(target) && packages.canCopy(target) && loader === target)
+    packages.restartWith([target, ...roots]);
+  const doubt = doubtAbout(access);
+  if (doubt === undefined) throw configurationError(lost, program);
+  run.options.warnOnce?.("PACKAGE_NOT_CHECKED", target, () => `${doubt}, ${configurationError(lost, program).message}`);
 }
 
 /** Only the finished graph shows which of these calls are in tasks. Any other may have run on the driver. */

@@ -112,9 +112,17 @@ export class SourceIndex {
   }
 }
 
+/** A call, after `call` or `apply` has been taken away. `method` is the name of the method as it was written, or empty. */
+interface CallParts {
+  readonly target: AnyNode;
+  readonly list: readonly AnyNode[];
+  readonly self: Term[];
+  readonly method: string;
+}
+
 /** Walks the tree once. The index outlives it, and does not refer to the tree. */
 class FactReader {
-  readonly #indexed: SourceIndex;
+  readonly #sourceIndex: SourceIndex;
   readonly #tree: SyntaxTree;
   readonly #properties: Map<string, Cell>;
   readonly #isBundle: boolean;
@@ -134,22 +142,22 @@ class FactReader {
   #receiver: Cell;
 
   constructor(
-    indexed: SourceIndex,
+    sourceIndex: SourceIndex,
     tree: SyntaxTree,
     properties: Map<string, Cell>,
     isPackage: (specifier: string) => boolean,
   ) {
-    this.#indexed = indexed;
+    this.#sourceIndex = sourceIndex;
     this.#tree = tree;
     this.#isBundle = isBundle(tree.text);
     this.#properties = properties;
     this.#isPackage = isPackage;
-    this.#within = indexed.top;
-    this.#receiver = indexed.top.receiver;
+    this.#within = sourceIndex.top;
+    this.#receiver = sourceIndex.top.receiver;
   }
 
   read(): void {
-    if (this.#isBundle) this.#indexed.hiddenLoads.push("");
+    if (this.#isBundle) this.#sourceIndex.hiddenLoads.push("");
     for (const { type, variables } of this.#tree.scopes.scopes) {
       for (const { name, identifiers, references } of variables) {
         // A class declares its name twice, inside and outside of its body.
@@ -257,7 +265,7 @@ class FactReader {
 
   /** These are found by name, because the scope analysis does not resolve the names in decorators. */
   #topLevel(name: string): Cell {
-    return this.#property(`${this.#indexed.file.path} ${name}`);
+    return this.#property(`${this.#sourceIndex.file.path} ${name}`);
   }
 
   #property(name: string): Cell {
@@ -286,7 +294,7 @@ class FactReader {
 
   #store(name: string, values: readonly Term[]): void {
     const isModule = name === "default" || name === "exports";
-    this.#property(isModule ? `module ${moduleKey(this.#indexed.file.path, "")}` : name).sources.push(...values);
+    this.#property(isModule ? `module ${moduleKey(this.#sourceIndex.file.path, "")}` : name).sources.push(...values);
   }
 
   #declare({ id, init }: VariableDeclarator): void {
@@ -306,7 +314,7 @@ class FactReader {
     } else if (target.type === "MemberExpression") {
       const name = keyText(target);
       const constants = statement.type === "AssignmentExpression" ? constantsOf(statement.right, "") : [];
-      this.#indexed.writes.push({
+      this.#sourceIndex.writes.push({
         ...this.#site(statement),
         holder: this.#visit(target.object),
         name,
@@ -330,7 +338,7 @@ class FactReader {
   }
 
   #function(node: FunctionNode): Term[] {
-    const { loads, hiddenLoads } = this.#indexed;
+    const { loads, hiddenLoads } = this.#sourceIndex;
     const outer = this.#within;
     const callable = new Callable();
     outer.inner.push(callable);
@@ -379,7 +387,7 @@ class FactReader {
     let root: AnyNode = calleeOf(node);
     if (nameOf(root) !== "resolve") return false;
     while (root.type === "MemberExpression") root = root.object;
-    const load = SourceCode.ofLoadedModule(this.#indexed.file.source).importTable.names.get(nameOf(root));
+    const load = SourceCode.ofLoadedModule(this.#sourceIndex.file.source).importTable.names.get(nameOf(root));
     return /^(node:)?path$/.test(load?.specifier ?? "");
   }
 
@@ -387,12 +395,12 @@ class FactReader {
     const load = loadAt(node, this.#tree);
     if (load === undefined) return [];
     const { kind, specifier = "", argument } = load;
-    if (load.specifier === undefined) this.#indexed.hiddenLoads.push(this.#specifierPrefix(argument));
+    if (load.specifier === undefined) this.#sourceIndex.hiddenLoads.push(this.#specifierPrefix(argument));
     if (isBuiltin(specifier)) return [];
     const isPackage = this.#isPackage(specifier);
-    const file = this.#indexed.file.path;
+    const file = this.#sourceIndex.file.path;
     const isForEffects = isDroppedResult || isUnusedBinding;
-    this.#indexed.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects, isUnusedBinding });
+    this.#sourceIndex.loads.push({ ...this.#site(node), specifier, isPackage, kind, isForEffects, isUnusedBinding });
     if (isPackage) return termsOf(new Cell({ specifier, file, path: [], isIndirect: false }));
     const module = this.#property(`module ${moduleKey(specifier, file)}`);
     this.#modules.add(module);
@@ -427,54 +435,64 @@ class FactReader {
   }
 
   #call(node: CallExpression | NewExpression, use: ResultUse): Term[] {
-    const { calls, callbacks } = this.#indexed;
-    let target = calleeOf(node);
-    let list: readonly AnyNode[] = node.arguments;
-    const method = target.type === "MemberExpression" ? keyText(target) : "";
-    const first = list[0];
+    const target = calleeOf(node);
+    const [first, ...others] = node.arguments;
     // esbuild wraps functions to keep their names.
     if (nameOf(target).startsWith("__name")) return this.#visit(first);
-    if (loadAt(node, this.#tree) !== undefined) return this.#load(node, isDropped(use) && list.length === 1);
-    let self: Term[] = [];
-    if (target.type === "MemberExpression" && (method === "bind" || method === "call" || method === "apply")) {
-      self = this.#visit(first);
-      for (const item of method === "call" ? [] : list.slice(1)) this.#visit(item);
-      target = target.object;
-      list = method === "call" ? list.slice(1) : [];
-      if (method === "bind") {
-        const bound = this.#visit(target);
-        callbacks.push({ callee: bound, args: [], receiver: self });
-        return bound;
-      }
-    }
-    const isMethod = target.type === "MemberExpression";
-    const name = target.type === "MemberExpression" ? keyText(target) : nameOf(target);
-    const chained = use === "used" || use === "returned" ? "used" : "chained";
-    const receiver = this.#visit(target.type === "MemberExpression" ? target.object : target, chained);
-    let callee = receiver;
-    if (isMethod) callee = method === "then" ? [] : this.#member(receiver, name);
+    if (loadAt(node, this.#tree) !== undefined) return this.#load(node, isDropped(use) && node.arguments.length === 1);
+    const method = target.type === "MemberExpression" ? keyText(target) : "";
+    if (target.type !== "MemberExpression" || !["bind", "call", "apply"].includes(method))
+      return this.#plainCall(node, use, { target, list: node.arguments, self: [], method });
+    // `f.call(self, a)` is `f(a)` with a receiver. The arguments of `apply` and `bind` are not followed into `f`.
+    const self = this.#visit(first);
+    if (method === "call") return this.#plainCall(node, use, { target: target.object, list: others, self, method });
+    for (const item of others) this.#visit(item);
+    if (method === "apply") return this.#plainCall(node, use, { target: target.object, list: [], self, method });
+    const bound = this.#visit(target.object);
+    this.#sourceIndex.callbacks.push({ callee: bound, args: [], receiver: self });
+    return bound;
+  }
+
+  #plainCall(node: CallExpression | NewExpression, use: ResultUse, { target, list, self, method }: CallParts): Term[] {
+    const { name, receiver, callee } = this.#callee(target, use, method);
     const args = list.map((item) => this.#visit(item));
     const isNew = node.type === "NewExpression";
-    const literal = literalKey(list[0]);
-    const result = isNew ? "used" : use;
     const constants = list.flatMap((item, index) => constantsOf(item, String(index)));
-    const indexed = { name, callee, args, result, isNew, literal, constants, subject: subjectOf(list[0]) };
-    const call: CallSite = { ...this.#site(node), ...indexed, receiver: self, isDecorator: false };
+    const ofArguments = { args, constants, literal: literalKey(list[0]), subject: subjectOf(list[0]) };
+    const own = { name, callee, isNew, result: isNew ? "used" : use, receiver: self, isDecorator: false } as const;
+    const call: CallSite = { ...this.#site(node), ...own, ...ofArguments };
     this.#nodeToCall.set(node, call);
-    calls.push(call);
+    this.#sourceIndex.calls.push(call);
     if (isDropped(use)) this.#findDecorator(node);
     this.#readHelper(name, list, args);
-    if (method === "forEach" || method === "map" || method === "then")
-      callbacks.push({ callee: args[0] ?? [], args: [method === "then" ? receiver : indirect(receiver)] });
-    if (method === "forEach" || method === "map")
-      callbacks.push({ callee: args[0] ?? [], args: [], receiver: args[1] ?? [] });
-    if (method === "then") return resultsOf(args[0] ?? []);
+    this.#addCallbacks(method, receiver, args);
+    const [firstArgument = []] = args;
+    if (method === "then") return resultsOf(firstArgument);
     // Interop helpers, such as `__toESM(require("x"))`, and `Promise.all` return what they are given.
-    const isInterop =
-      first?.type === "CallExpression" &&
-      loadAt(first, this.#tree) !== undefined &&
-      (!isMethod || name.startsWith("_"));
-    return isInterop || method === "all" ? (args[0] ?? []) : resultsOf(callee);
+    const [first] = node.arguments;
+    const isHelper = target.type !== "MemberExpression" || name.startsWith("_");
+    const isInterop = isHelper && first?.type === "CallExpression" && loadAt(first, this.#tree) !== undefined;
+    return isInterop || method === "all" ? firstArgument : resultsOf(callee);
+  }
+
+  /** For `a.b()`, returns the name "b", the values of `a` and those of `a.b`. For `f()`, both are the values of `f`. */
+  #callee(target: AnyNode, use: ResultUse, method: string): { name: string; receiver: Term[]; callee: Term[] } {
+    const useOfReceiver = use === "used" || use === "returned" ? "used" : "chained";
+    if (target.type !== "MemberExpression") {
+      const callee = this.#visit(target, useOfReceiver);
+      return { name: nameOf(target), receiver: callee, callee };
+    }
+    const name = keyText(target);
+    const receiver = this.#visit(target.object, useOfReceiver);
+    return { name, receiver, callee: method === "then" ? [] : this.#member(receiver, name) };
+  }
+
+  /** `promise.then(f)` calls `f` with the promised value, and `list.forEach(f, self)` with the elements and a receiver. */
+  #addCallbacks(method: string, receiver: Term[], [callee = [], self = []]: readonly Term[][]): void {
+    const { callbacks } = this.#sourceIndex;
+    if (method === "then") callbacks.push({ callee, args: [receiver] });
+    if (method === "forEach" || method === "map")
+      callbacks.push({ callee, args: [indirect(receiver)] }, { callee, args: [], receiver: self });
   }
 
   /** Reads the calls with which compilers define exports and apply decorators. */
@@ -484,7 +502,7 @@ class FactReader {
     if (name === "__vite_ssr_exportName__") this.#store(nameOf(first), resultsOf(args[1] ?? []));
     if (name === "__export") this.#readGetters(second);
     if (name === "defineProperty" && third !== undefined) this.#readGetters(third, nameOf(second));
-    else if (nameOf(first) === "prototype") this.#indexed.passesPrototype = true;
+    else if (nameOf(first) === "prototype") this.#sourceIndex.passesPrototype = true;
     const isApplied = third === undefined ? second.type === "Identifier" : nameOf(second) === "prototype";
     // A minifier renames the helper, and Vite imports it as a default export.
     const isHelper = first.type === "ArrayExpression" && isApplied && (name.length <= 2 || name === "default");

@@ -120,37 +120,48 @@ function membersOf(
     const name = pending.pop();
     if (name === undefined) return undefined;
     if (members.has(name)) continue;
-    const descriptor = descriptorOf(value, name);
-    const { get, set } = descriptor ?? {};
-    const isNow =
-      get !== undefined && ((run.evaluatesAccessors && isPackageFile(urlOf(run, get))) || isHttpRequest(run, value));
-    const given = isNow ? readNow(value, name) : undefined;
-    if (given !== undefined) {
-      members.set(name, given.value);
-      continue;
-    }
-    if (name.startsWith("#") || get !== undefined || set !== undefined) {
-      needsClass = true;
-      members.set(name, undefined);
-      const sources = name.startsWith("#")
-        ? privateMemberSources(value, name)
-        : [get, set].filter(isReferent).map(sourceOf);
-      pending.push(...sources.flatMap((text) => accessedThisMembers(text)));
-      continue;
-    }
-    const member: unknown = descriptor?.value;
-    if (types.isProxy(value) && (descriptor === undefined || !isLike(Reflect.get(value, name), member)))
-      return undefined;
-    members.set(name, member);
-    if (typeof member !== "function") continue;
-    const { info, free } = analyzeFunction(sourceOf(member));
-    if (info.kind === "arrow") continue;
-    const url = isNative(member) ? "node:" : urlOf(run, member);
-    if (url.startsWith("node:") || isPackageFile(url) || info.usesSuper) return undefined;
-    needsClass ||= free?.privateNames.size !== 0;
-    pending.push(...accessedThisMembers(sourceOf(member)));
+    const member = memberOf(run, value, name);
+    if (member === undefined) return undefined;
+    members.set(name, member.value);
+    needsClass ||= member.needsClass === true;
+    pending.push(...(member.sources ?? []).flatMap((text) => accessedThisMembers(text)));
   }
   return { members, needsClass };
+}
+
+interface AccessedMember {
+  readonly value: unknown;
+  readonly needsClass?: boolean;
+  /** The code that runs with the object as `this`, and so may access further members. */
+  readonly sources?: readonly string[];
+}
+
+/** Returns undefined if it cannot be told what the member does with its object. */
+function memberOf(run: CaptureRun, object: object, name: string): AccessedMember | undefined {
+  const descriptor = descriptorOf(object, name);
+  const { get, set, value } = descriptor ?? {};
+  const evaluated = get !== undefined && mayEvaluate(run, object, get) ? readNow(object, name) : undefined;
+  if (evaluated !== undefined) return { value: evaluated.value };
+  if (name.startsWith("#")) return { value: undefined, needsClass: true, sources: privateMemberSources(object, name) };
+  if (get !== undefined || set !== undefined)
+    return { value: undefined, needsClass: true, sources: [get, set].filter(isReferent).map(sourceOf) };
+  // A proxy may answer with something else than its target has.
+  if (types.isProxy(object) && (descriptor === undefined || !isLike(Reflect.get(object, name), value)))
+    return undefined;
+  return typeof value === "function" ? methodOf(run, value) : { value };
+}
+
+/** Whether a getter may run now, so that its result is sent in its place. */
+function mayEvaluate(run: CaptureRun, object: object, get: Function): boolean {
+  return (run.evaluatesAccessors && isPackageFile(urlOf(run, get))) || isHttpRequest(run, object);
+}
+
+function methodOf(run: CaptureRun, method: Function): AccessedMember | undefined {
+  const { info, free } = analyzeFunction(sourceOf(method));
+  if (info.kind === "arrow") return { value: method };
+  const url = isNative(method) ? "node:" : urlOf(run, method);
+  if (url.startsWith("node:") || isPackageFile(url) || info.usesSuper) return undefined;
+  return { value: method, needsClass: free?.privateNames.size !== 0, sources: [sourceOf(method)] };
 }
 
 /**

@@ -55,27 +55,35 @@ export function setupStateOf(result: unknown): SetupState {
   const methods = new Set<string>();
   const clientPaths = new Set<string>();
   const seen = new Set<unknown>();
+  const partsOf = (value: object, path: readonly string[], inspector: Inspector) => {
+    const members = membersOf(value, path.length === 0);
+    if (!isInClient(path, clientPaths) && members.length > 0 && isOfPackage(value, inspector))
+      clientPaths.add(path.join("\n"));
+    if (typeof value !== "function") {
+      for (const name of methodsOf(value)) methods.add(name);
+    } else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector)) {
+      members.push(...variablesOf(value, inspector));
+    }
+    return members;
+  };
   const found: [path: string[], value: unknown][] = [[[], result]];
   withInspector((inspector) => {
+    // The list grows while it is read, so the values nearest to the result come first.
     for (const [path, value] of found) {
-      const isObject = Object(value) === value;
-      pathToValue.set(path.join("\n"), isObject ? OBJECT : value);
+      pathToValue.set(path.join("\n"), Object(value) === value ? OBJECT : value);
       if (typeof value === "function") methods.add(path.at(-1) ?? "");
-      if (!isObject || seen.has(value) || path.length === DEPTH_MAX || found.length > VALUES_MAX) continue;
-      if (value === process || value === process.env || value === globalThis || types.isProxy(value)) continue;
+      if (!isOpenable(value) || seen.has(value) || path.length === DEPTH_MAX || found.length > VALUES_MAX) continue;
       seen.add(value);
-      const members = membersOf(value as object, path.length === 0);
-      if (!isInClient(path, clientPaths) && members.length > 0 && isOfPackage(value as object, inspector))
-        clientPaths.add(path.join("\n"));
-      if (typeof value !== "function") {
-        for (const name of methodsOf(value as object)) methods.add(name);
-      } else if (path.length <= FUNCTION_DEPTH_MAX && isOwn(value, inspector)) {
-        members.push(...variablesOf(value, inspector));
-      }
-      for (const [name, member] of members) found.push([[...path, name], member]);
+      for (const [name, member] of partsOf(value, path, inspector)) found.push([[...path, name], member]);
     }
   });
   return { pathToValue, methods, clientPaths };
+}
+
+/** The objects of the process are no state of a result, and reading a proxy would run code. */
+function isOpenable(value: unknown): value is object {
+  if (Object(value) !== value || types.isProxy(value)) return false;
+  return value !== process && value !== process.env && value !== globalThis;
 }
 
 function isInClient(path: Path, clientPaths: ReadonlySet<string>): boolean {

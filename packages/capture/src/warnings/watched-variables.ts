@@ -39,47 +39,18 @@ export function watchedVariables(
   pools: ReadonlySet<unknown>,
   isBroadcast: boolean,
 ): WatchedVariable[] {
-  const valueToUses = new Map<unknown, Use[]>();
-  const valueToPackageNodes = new Map<unknown, Set<number>>();
-  const ofProgram: ProgramFunction[] = [];
-  for (const node of graph.nodes()) {
-    const { fn } = node;
-    if (fn === undefined || isLoggerFile(fn.definedAt.file)) continue;
-    const bindings = fn.bindings.filter(({ value }) => graph.has(value));
-    if (isOfProgram(fn)) {
-      ofProgram.push({ node, fn });
-      for (const binding of bindings)
-        valueToUses.set(binding.value, [
-          ...(valueToUses.get(binding.value) ?? []).slice(0, VARIABLES_MAX),
-          { node, fn, binding },
-        ]);
-    } else if (!bindings.some((binding) => pools.has(contentOf(binding, graph)))) {
-      const holder = programValueOf(node);
-      if (holder === undefined && !isBroadcast) continue;
-      const nodes = valueToPackageNodes.get(holder) ?? new Set();
-      for (const { value } of bindings) {
-        if (typeof value === "object") nodes.add(graph.numberOf(value as object));
-      }
-      valueToPackageNodes.set(holder, nodes);
-    }
-  }
+  const functions = [...graph.nodes()].flatMap((node) =>
+    node.fn === undefined || isLoggerFile(node.fn.definedAt.file) ? [] : { node, fn: node.fn },
+  );
+  const ofProgram = functions.filter(({ fn }) => isOfProgram(fn));
+  const ofPackages = functions.filter(({ fn }) => !isOfProgram(fn));
+  const valueToPackageNodes = packageNodesByHolder(ofPackages, graph, pools, isBroadcast);
   const packageNodesOf = (value: unknown) => [...(valueToPackageNodes.get(value) ?? [])].slice(0, VARIABLES_MAX);
   const watched: WatchedVariable[] = [];
-  for (const [value, uses] of valueToUses) {
+  for (const [value, uses] of usesByValue(ofProgram, graph)) {
     if (watched.length === VARIABLES_MAX) break;
-    const packageNodes = packageNodesOf(value);
-    const content = contentOf(uses[0]!.binding, graph);
-    const isStateless = typeof value === "function" && Object.keys(value).length === 0 && !uses.some(isWriter);
-    if ((isStateless && packageNodes.length === 0) || isCompilerHelper(uses, content)) continue;
-    const use = uses.find(isWriter) ?? uses[0]!;
-    watched.push({
-      label: labelOf(use),
-      place: placeOf(use),
-      node: isStateless ? undefined : graph.numberOf(value as object),
-      packageNodes,
-      isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
-      ...(linksRows(uses, content) && { linksRows: true }),
-    });
+    const variable = watchedVariable(value, uses, packageNodesOf(value), graph);
+    if (variable !== undefined) watched.push(variable);
   }
   const unnamed = { ...UNNAMED, packageNodes: packageNodesOf(undefined) };
   return [
@@ -89,6 +60,63 @@ export function watchedVariables(
     ...unsentGlobals(ofProgram, graph),
     ...selfNamingFunctions(ofProgram, graph),
   ].slice(0, VARIABLES_MAX);
+}
+
+function usesByValue(functions: readonly ProgramFunction[], graph: CaptureRun["graph"]): Map<unknown, Use[]> {
+  const valueToUses = new Map<unknown, Use[]>();
+  for (const { node, fn } of functions) {
+    for (const binding of fn.bindings.filter(({ value }) => graph.has(value))) {
+      const earlier = valueToUses.get(binding.value) ?? [];
+      valueToUses.set(binding.value, [...earlier.slice(0, VARIABLES_MAX), { node, fn, binding }]);
+    }
+  }
+  return valueToUses;
+}
+
+/**
+ * Returns the objects that the functions of packages have captured, by the value of the program that leads to them. After
+ * `const cached = memoize(f)`, the package's cache belongs to `cached`.
+ */
+function packageNodesByHolder(
+  functions: readonly ProgramFunction[],
+  graph: CaptureRun["graph"],
+  pools: ReadonlySet<unknown>,
+  isBroadcast: boolean,
+): Map<unknown, Set<number>> {
+  const holderToNodes = new Map<unknown, Set<number>>();
+  for (const { node, fn } of functions) {
+    const bindings = fn.bindings.filter(({ value }) => graph.has(value));
+    if (bindings.some((binding) => pools.has(contentOf(binding, graph)))) continue;
+    const holder = programValueOf(node);
+    if (holder === undefined && !isBroadcast) continue;
+    const nodes = holderToNodes.get(holder) ?? new Set();
+    for (const { value } of bindings) {
+      if (typeof value === "object") nodes.add(graph.numberOf(value as object));
+    }
+    holderToNodes.set(holder, nodes);
+  }
+  return holderToNodes;
+}
+
+/** Returns undefined for a value that has no state, such as a plain function. */
+function watchedVariable(
+  value: unknown,
+  uses: Use[],
+  packageNodes: number[],
+  graph: CaptureRun["graph"],
+): WatchedVariable | undefined {
+  const content = contentOf(uses[0]!.binding, graph);
+  const isStateless = typeof value === "function" && Object.keys(value).length === 0 && !uses.some(isWriter);
+  if ((isStateless && packageNodes.length === 0) || isCompilerHelper(uses, content)) return undefined;
+  const use = uses.find(isWriter) ?? uses[0]!;
+  return {
+    label: labelOf(use),
+    place: placeOf(use),
+    node: isStateless ? undefined : graph.numberOf(value as object),
+    packageNodes,
+    isWritten: uses.some((each) => nameUsesOf(each).some(isMutation)),
+    ...(linksRows(uses, content) && { linksRows: true }),
+  };
 }
 
 /** A message names the variable that holds the broadcast instead. */

@@ -33,52 +33,81 @@ export async function describeInputs(
   nodes: readonly RddNode[],
   parts: InputParts,
 ): Promise<[name: string, version: string][]> {
-  const pathToSize = new Map<string, number>();
-  const nameToVersions = new Map<string, Set<string>>();
-  const add = (name: string, version: string) =>
-    nameToVersions.set(name, (nameToVersions.get(name) ?? new Set<string>()).add(version));
+  const inputs = new InputVersions(parts);
   const readers = nodes.filter((node) => isSource(node) || queryOf(node) !== undefined);
-  for (const [index, node] of readers.entries()) {
+  for (const [index, node] of readers.entries()) inputs.addReader(node, index);
+  for (const node of nodes) {
+    if (parts.metadata.checkpoint(node) !== undefined) inputs.addCheckpointed(node);
+  }
+  for (const { files } of readers.flatMap(listingsOf)) inputs.addRepetitions(files);
+  await inputs.addLocalContents();
+  return inputs.list();
+}
+
+/** Collects what identifies each input. The version of an input is all of that, in the order in which it was added. */
+class InputVersions {
+  readonly #parts: InputParts;
+  readonly #nameToVersions = new Map<string, Set<string>>();
+  readonly #localPathToSize = new Map<string, number>();
+
+  constructor(parts: InputParts) {
+    this.#parts = parts;
+  }
+
+  addReader(node: RddNode, index: number): void {
     const name = `${index + 1} (${node.site.operator})`;
-    const rows = describeRows(node, parts);
-    if (rows !== undefined) {
-      add(name, rows);
-      continue;
-    }
-    const splits = isStableSource(node) ? parts.metadata.prepared(node) : queryOf(node)?.files;
+    const rows = describeRows(node, this.#parts);
+    if (rows !== undefined) return this.#add(name, rows);
+    const splits = isStableSource(node) ? this.#parts.metadata.prepared(node) : queryOf(node)?.files;
     for (const object of objectsIn(splits)) {
       const { path, version, size, fileLength = size, deletionVector, positionDeletes, equalityDeletes } = object;
-      // It matters which source reads a file, for example on which side of a join.
       if (typeof path !== "string" || typeof fileLength !== "number") continue;
-      add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
-      if (typeof version === "string" && !path.includes("://")) pathToSize.set(path, fileLength);
+      // It matters which source reads a file, for example on which side of a join.
+      this.#add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
+      if (typeof version === "string" && !path.includes("://")) this.#localPathToSize.set(path, fileLength);
     }
     // Each split of a table has the table's columns.
     const columns: unknown = isStableSource(node) ? Object(splits)[0]?.columns : undefined;
-    if (columns !== undefined) add(name, hashOfData(columns));
+    if (columns !== undefined) this.#add(name, hashOfData(columns));
   }
-  for (const node of nodes.filter((each) => parts.metadata.checkpoint(each) !== undefined)) {
-    // Only the listings remain of the sources behind a checkpoint. Its own files are named after the application.
+
+  /** Only the listings remain of the sources behind a checkpoint. Its own files are named after the application. */
+  addCheckpointed(node: RddNode): void {
     for (const { files, delta } of listingsOf(node)) {
-      if (delta !== undefined) add(delta.path, `${delta.tableId} ${delta.version}`);
+      if (delta !== undefined) this.#add(delta.path, `${delta.tableId} ${delta.version}`);
       for (const { path, version = "" } of files) {
-        if (!path.includes(parts.applicationId) && !nameToVersions.has(path)) add(path, version);
+        if (!path.includes(this.#parts.applicationId) && !this.#nameToVersions.has(path)) this.#add(path, version);
       }
     }
   }
-  for (const { files } of readers.flatMap(listingsOf)) {
+
+  /** `textFile(["a.txt", "a.txt"])` has other rows than `textFile("a.txt")`. */
+  addRepetitions(files: ReturnType<typeof listingsOf>[number]["files"]): void {
     const pathToCount = new Map<string, number>();
     for (const { path, start = 0 } of files) {
       if (start === 0) pathToCount.set(path, (pathToCount.get(path) ?? 0) + 1);
     }
     for (const [path, count] of pathToCount) {
-      if (count > 1 && nameToVersions.has(path)) add(path, `listed ${count} times`);
+      if (count > 1 && this.#nameToVersions.has(path)) this.#add(path, `listed ${count} times`);
     }
   }
-  const isSmall = [...pathToSize.values()].reduce((sum, size) => sum + size, 0) <= HASHED_BYTES_MAX;
-  for (const path of pathToSize.keys()) add(path, await identifyLocalFile(path, isSmall));
-  const inputs = Array.from(nameToVersions, ([name, versions]): [string, string] => [name, [...versions].join()]);
-  return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
+
+  async addLocalContents(): Promise<void> {
+    const isSmall = [...this.#localPathToSize.values()].reduce((sum, size) => sum + size, 0) <= HASHED_BYTES_MAX;
+    for (const path of this.#localPathToSize.keys()) this.#add(path, await identifyLocalFile(path, isSmall));
+  }
+
+  list(): [name: string, version: string][] {
+    const inputs = Array.from(this.#nameToVersions, ([name, versions]): [string, string] => [
+      name,
+      [...versions].join(),
+    ]);
+    return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  #add(name: string, version: string): void {
+    this.#nameToVersions.set(name, (this.#nameToVersions.get(name) ?? new Set<string>()).add(version));
+  }
 }
 
 /**

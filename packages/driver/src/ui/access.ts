@@ -3,6 +3,7 @@
  * the `view` or `submit` secret in the Authorization header, as with Volley's other servers.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import type { FastifyRequest } from "fastify";
 import { hasDuplicateHeader } from "../net/http-server.js";
 import { type ApplicationSecrets, digest, type Permission, randomSecret, SecretCheck } from "../net/secrets.js";
@@ -12,13 +13,11 @@ const TOKENS_MAX = 100;
 
 /** Tokens are stored as digests, so lookup timing reveals nothing about valid tokens. */
 class Tokens {
-  readonly #digests = new Set<string>();
+  readonly #digests = new BoundedMap<string, true>(TOKENS_MAX);
 
   make(): string {
     const token = randomSecret();
-    this.#digests.add(digestOf(token));
-    const [oldest] = this.#digests;
-    if (this.#digests.size > TOKENS_MAX) this.#digests.delete(oldest as string);
+    this.#digests.set(digestOf(token), true);
     return token;
   }
 

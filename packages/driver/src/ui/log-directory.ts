@@ -1,5 +1,6 @@
 /** Reads the event logs of finished applications. The files are untrusted input. */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import { mapBounded } from "@volley/storage/bounded-concurrency.js";
 import { partsOf } from "../observe/event-log-parts.js";
 import { type LogFile, logFilesIn } from "../observe/log-files.js";
@@ -23,7 +24,9 @@ export async function readApplication(parts: readonly LogFile[]): Promise<Applic
 
 export class LogDirectory {
   readonly #listFiles: () => Promise<LogFile[]>;
-  readonly #views = new Map<string, { readonly version: string; readonly view: Promise<ApplicationView> }>();
+  readonly #views = new BoundedMap<string, { readonly version: string; readonly view: Promise<ApplicationView> }>(
+    CACHED_VIEWS_MAX,
+  );
   /** By file name. Reading the start of a log costs a request in an object store. */
   readonly #starts = new Map<string, Awaited<ReturnType<typeof startOf>>>();
 
@@ -58,7 +61,6 @@ export class LogDirectory {
       // The caller reports a failure, and the next request tries again.
       cached.view.catch(() => this.#views.delete(name));
       this.#views.set(name, cached);
-      if (this.#views.size > CACHED_VIEWS_MAX) this.#views.delete(this.#views.keys().next().value as string);
     }
     return cached.view;
   }

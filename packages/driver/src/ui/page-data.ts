@@ -94,7 +94,7 @@ export interface CachedRdd {
 }
 
 /** One iteration of an algorithm, or one batch of a streaming query. */
-export interface Step {
+export interface Iteration {
   readonly timeMs: number;
   readonly metrics: Readonly<Record<string, number>>;
 }
@@ -118,7 +118,7 @@ export interface Computation {
   /** Includes the jobs of nested computations, and jobs that are no longer retained. */
   jobCount: number;
   stepCount: number;
-  lastStep?: Step;
+  lastStep?: Iteration;
   hasFallback?: boolean | undefined;
 }
 
@@ -127,7 +127,7 @@ export interface ComputationDetails {
   readonly plan?: string;
   readonly planStages?: EventOf<"queryPlan">["stages"];
   readonly planOperators?: EventOf<"queryPlan">["operators"];
-  readonly steps: readonly Step[];
+  readonly steps: readonly Iteration[];
 }
 
 export interface ExecutorSample {

@@ -341,18 +341,7 @@ function layScalar(type: AvroType, value: unknown): unknown {
   const tick = tickOfType(type);
   if (tick !== undefined && typeof value !== "number" && typeof value !== "bigint")
     return layScalar({ kind: type.kind as "int" }, ticksOfTime(value, tick));
-  if (isDecimal(type)) {
-    const unscaled = unscaledDecimal(value, type.precision!, type.scale!);
-    if (unscaled === undefined) return undefined;
-    const size =
-      type.kind === "fixed" ? type.size : ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1;
-    return Buffer.from(
-      BigInt.asUintN(8 * size, unscaled)
-        .toString(16)
-        .padStart(2 * size, "0"),
-      "hex",
-    );
-  }
+  if (isDecimal(type)) return layDecimal(type, value);
   switch (type.kind) {
     case "null":
       return value === null || value === undefined ? null : undefined;
@@ -369,23 +358,38 @@ function layScalar(type: AvroType, value: unknown): unknown {
     case "enum":
       return type.symbols.includes(value as string) ? type.symbols.indexOf(value as string) : undefined;
     case "int":
-    case "long": {
-      if (typeof value !== "bigint" && !Number.isSafeInteger(value)) return undefined;
-      const integer = BigInt(value as number);
-      if (BigInt.asIntN(type.kind === "int" ? 32 : 64, integer) !== integer) return undefined;
-      return type.kind === "int" ? Number(integer) : integer;
-    }
+    case "long":
+      return layInteger(type.kind, value);
     case "bytes":
-    case "fixed": {
-      const isUuid = type.logicalType === "uuid" && typeof value === "string";
-      const bytes = isUuid ? Buffer.from(value.replaceAll("-", ""), "hex") : bytesOf(value);
-      return bytes === undefined || (type.kind === "fixed" && bytes.length !== type.size)
-        ? undefined
-        : Buffer.from(bytes);
-    }
+    case "fixed":
+      return layBytes(type, value);
     default:
       return undefined;
   }
+}
+
+/** A decimal is its unscaled value in two's complement, with the highest byte first. */
+function layDecimal(type: AvroType, value: unknown): Buffer | undefined {
+  const unscaled = unscaledDecimal(value, type.precision!, type.scale!);
+  if (unscaled === undefined) return undefined;
+  const bits = (unscaled < 0n ? ~unscaled : unscaled).toString(2).length;
+  const size = type.kind === "fixed" ? type.size : (bits >> 3) + 1;
+  const digits = BigInt.asUintN(8 * size, unscaled).toString(16);
+  return Buffer.from(digits.padStart(2 * size, "0"), "hex");
+}
+
+function layInteger(kind: "int" | "long", value: unknown): number | bigint | undefined {
+  if (typeof value !== "bigint" && !Number.isSafeInteger(value)) return undefined;
+  const integer = BigInt(value as number);
+  if (BigInt.asIntN(kind === "int" ? 32 : 64, integer) !== integer) return undefined;
+  return kind === "int" ? Number(integer) : integer;
+}
+
+function layBytes(type: AvroType, value: unknown): Buffer | undefined {
+  const isUuid = type.logicalType === "uuid" && typeof value === "string";
+  const bytes = isUuid ? Buffer.from(value.replaceAll("-", ""), "hex") : bytesOf(value);
+  if (bytes === undefined || (type.kind === "fixed" && bytes.length !== type.size)) return undefined;
+  return Buffer.from(bytes);
 }
 
 /** A default is JSON, which holds bytes as text with one character each. */

@@ -108,32 +108,49 @@ function numbersOf(column: SampledColumn, sep: string, { decimal }: FormatOption
   return { ...column, values, isPlain: values.every((value) => NUMBER_TEXT.test(value)), currency, fits, shows };
 }
 
+/** `marks` are the decimal marks that the columns of the file prove. Returns undefined for a column that needs no format. */
 function numberFinding(
-  { values, kind, isPlain, currency, fits, shows }: Numbers,
+  column: Numbers,
   marks: ReadonlySet<NumberFormat["decimal"]>,
   sep: string,
   stated: NumberFormat["decimal"] | undefined,
 ): Finding | undefined {
-  const isDeclared = kind === "number";
-  if (stated !== undefined && (isDeclared || (values.length > 0 && fits.includes(stated))))
-    return { format: { decimal: stated, currency: currency || null } };
+  const { values, kind, currency, fits } = column;
+  if (stated !== undefined) {
+    const applies = kind === "number" || (values.length > 0 && fits.includes(stated));
+    return applies ? { format: { decimal: stated, currency: currency || null } } : undefined;
+  }
+  if (fits.length === 0) return undefined;
   const example = values.find((value) => /[.,]/.test(value));
-  const doubt = {
+  const hasMarks = example !== undefined;
+  const mark =
+    sep === "," || !marks.has(",")
+      ? markAmongPoints(column, sep === "," || marks.has(".") || !hasMarks)
+      : markAmongCommas(column, marks.has("."), hasMarks);
+  if (mark !== "ambiguous") return mark && { format: { decimal: mark, currency } };
+  return {
     doubt: `${showValue(example)} can be read in two ways. Pass decimal: "," if a comma is the decimal mark, or decimal: "." if a point is`,
   };
-  const withMark = (decimal: NumberFormat["decimal"]) => ({ format: { decimal, currency } });
-  if (stated !== undefined || fits.length === 0) return undefined;
-  if (sep === "," || !marks.has(",")) {
-    if (isPlain) return undefined;
-    if (!fits.includes(".")) return shows === "," ? doubt : undefined;
-    return sep === "," || marks.has(".") || example === undefined ? withMark(".") : doubt;
-  }
-  if (!fits.includes(",")) return isPlain ? undefined : withMark(".");
-  if (values.length === 0) return isDeclared ? withMark(",") : undefined;
-  if (!marks.has(".")) return withMark(",");
+}
+
+type FoundMark = NumberFormat["decimal"] | "ambiguous" | undefined;
+
+/** For a file without decimal commas. `1,234` is 1234 if the point `isSettled`, as by commas between the fields. */
+function markAmongPoints({ isPlain, fits, shows }: Numbers, isSettled: boolean): FoundMark {
+  if (isPlain) return undefined;
+  if (!fits.includes(".")) return shows === "," ? "ambiguous" : undefined;
+  return isSettled ? "." : "ambiguous";
+}
+
+/** For a file in which some column has decimal commas, so that `1.234` is 1234, unless the file also `hasPoints`. */
+function markAmongCommas(column: Numbers, hasPoints: boolean, hasMarks: boolean): FoundMark {
+  const { values, kind, isPlain, fits, shows } = column;
+  if (!fits.includes(",")) return isPlain ? undefined : ".";
+  if (values.length === 0) return kind === "number" ? "," : undefined;
+  if (!hasPoints) return ",";
+  if (!hasMarks) return isPlain ? undefined : ",";
   // The file has both marks, so 1,2 may be a list.
-  if (example === undefined) return isPlain ? undefined : withMark(",");
-  return shows === "," && (isDeclared || isAmount({ currency, values })) ? withMark(",") : doubt;
+  return shows === "," && (kind === "number" || isAmount(column)) ? "," : "ambiguous";
 }
 
 /** Whether values with a comma cannot be lists. */

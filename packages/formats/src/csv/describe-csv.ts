@@ -73,46 +73,65 @@ export function describeCsv(
   stated: CsvStatement,
   declared: readonly DeclaredColumn[] | undefined,
 ): CsvDescription {
-  const { header } = stated;
   const usualSep = stated.hasDefaultSep && isTabSeparated(file) ? "\t" : stated.sep;
-  const sepLine = /^"?sep=(.)"?[\r\n]/.exec(text.bytes.first(text.start + 8).toString("latin1", text.start))?.[1];
-  const skip = stated.skip ?? (sepLine === undefined ? 0 : 1);
-  const findsSep = stated.hasDefaultSep && sepLine === undefined;
-  const seps = findsSep ? [...new Set([usualSep, ...SEPARATORS])] : [(stated.hasDefaultSep && sepLine) || usualSep];
+  const { skip, seps } = candidatesOf(text, stated, usualSep);
   const quotingOf = (sep: string) => ({ sep, quote: stated.quote, escape: stated.escape });
   const records = (sep: string, count: number) => leadingRecords(text, quotingOf(sep), skip, count);
+  // A file that a person has saved may have a title, empty rows and a footer. One that an engine has written has none.
   const isByHand = !isPartFile(file);
+  const { sep, first } =
+    (declared && findDeclared(declared, seps, records, stated.header, isByHand && stated.skip === undefined)) ??
+    findFirstRecord(seps, records, stated, file);
 
-  let found = declared && findDeclared(declared, seps, records, header, isByHand && stated.skip === undefined);
-  if (found === undefined) {
-    const sep = header && findsSep ? guessSeparator(records, usualSep, stated.quote) : (seps[0] as string);
-    const dropsEmptyRows = header && isByHand && stated.skip !== 0;
-    let [first] = records(sep, 1);
-    if (dropsEmptyRows && first !== undefined && isEmptyRow(first))
-      first = records(sep, SEARCHED_RECORDS).find((record) => !isEmptyRow(record)) ?? first;
-    if (header && isByHand && stated.skip === undefined && first !== undefined)
-      refuseTitle(first, [...new Set([sep, ...seps])], records, file.path);
-    found = { sep, first };
-  }
-
-  const { sep, first } = found;
-  if (header && first !== undefined) requireUtf8(first, text, file);
+  const header = stated.header ? first : undefined;
+  if (header !== undefined) requireUtf8(header, text, file);
   // In a file with one column and no header, a blank line is a row.
-  const start = first !== undefined && (header || skip > 0) ? first.start : text.start;
-  const fields = header && first !== undefined ? writtenNames(first, declared, isByHand) : [];
+  const start = first !== undefined && (stated.header || skip > 0) ? first.start : text.start;
+  const fields = header === undefined ? [] : writtenNames(header, declared, isByHand);
   const blanks = first?.fields.map(() => "") ?? [];
-  const dropsEmptyRows = isByHand && blanks.length > 1 && first?.lineEnd.startsWith("\r") === true;
-  const { footer = dropsEmptyRows ? "empty" : 0 } = stated;
   return {
     quoting: quotingOf(sep),
     isSepFound: sep !== usualSep,
     first,
     start,
-    dataStart: header && first !== undefined ? first.end : start,
+    dataStart: header?.end ?? start,
     fields,
-    names: header ? withDeclaredSpelling(columnNames(fields), declared) : columnNames(blanks),
-    footer: footer === 0 ? undefined : { lines: footer === "empty" ? 0 : footer, sep },
+    names: stated.header ? withDeclaredSpelling(columnNames(fields), declared) : columnNames(blanks),
+    footer: footerOf(stated.footer, isByHand ? first : undefined, sep),
   };
+}
+
+/** Returns the lines to skip and the separators to try, likeliest first. Excel's first line `sep=;` settles both. */
+function candidatesOf(text: OpenText, stated: CsvStatement, usualSep: string): { skip: number; seps: string[] } {
+  const sepLine = /^"?sep=(.)"?[\r\n]/.exec(text.bytes.first(text.start + 8).toString("latin1", text.start))?.[1];
+  const skip = stated.skip ?? (sepLine === undefined ? 0 : 1);
+  if (!stated.hasDefaultSep) return { skip, seps: [usualSep] };
+  return { skip, seps: sepLine === undefined ? [...new Set([usualSep, ...SEPARATORS])] : [sepLine] };
+}
+
+/** Finds the separator and the first record without the help of a schema. */
+function findFirstRecord(
+  seps: readonly string[],
+  records: ReadRecords,
+  { header, skip, quote }: CsvStatement,
+  file: InputFile,
+): Pick<CsvDescription, "first"> & { readonly sep: string } {
+  const likeliest = seps[0] as string;
+  const sep = header && seps.length > 1 ? guessSeparator(records, likeliest, quote) : likeliest;
+  let [first] = records(sep, 1);
+  if (!header || first === undefined || isPartFile(file)) return { sep, first };
+  if (skip !== 0 && isEmptyRow(first))
+    first = records(sep, SEARCHED_RECORDS).find((record) => !isEmptyRow(record)) ?? first;
+  if (skip === undefined) refuseTitle(first, [...new Set([sep, ...seps])], records, file.path);
+  return { sep, first };
+}
+
+/** A spreadsheet ends its lines with CR, and may leave rows such as `,,,` at the end. Those are dropped unless `lines` is stated. */
+function footerOf(lines: number | undefined, firstByHand: LeadingRecord | undefined, sep: string): Footer | undefined {
+  if (lines !== undefined) return lines === 0 ? undefined : { lines, sep };
+  const isOfSpreadsheet =
+    firstByHand !== undefined && firstByHand.fields.length > 1 && firstByHand.lineEnd.startsWith("\r");
+  return isOfSpreadsheet ? { lines: 0, sep } : undefined;
 }
 
 /** Finds the separator and the record that give the schema's names, or without a header the number of its columns. */

@@ -104,23 +104,28 @@ function boundJson(type: TableType, text: string | undefined, isMax: boolean): s
   if (text === undefined || !HAS_BOUNDS.test(name)) return undefined;
   if (name === "string") return JSON.stringify(stringBound(text, isMax));
   if (name === "date") return /^\d{4}-\d\d-\d\d$/.test(text) ? `"${text}"` : undefined;
-  if (name.startsWith("timestamp")) {
-    const microseconds = ticksOfTime(text, 1000n);
-    if (microseconds === undefined) return undefined;
-    // The log has milliseconds, so the minimum is rounded down and the maximum up.
-    const shifted = isMax ? microseconds + 999n : microseconds;
-    const iso = new Date(Number((shifted - (((shifted % 1000n) + 1000n) % 1000n)) / 1000n)).toJSON() ?? "";
-    return /^(?!0000)\d{4}-/.test(iso) ? `"${name === "timestamp" ? iso : iso.slice(0, -1)}"` : undefined;
-  }
+  if (name.startsWith("timestamp")) return timestampBound(text, name === "timestamp", isMax);
   if (name === "boolean") return String(text === "true" || text === "1");
-  if (name === "float" || name === "double") {
-    const value = name === "float" ? Math.fround(Number(text)) : Number(text);
-    // Some readers order -0 before 0.
-    if (value === 0) return isMax ? "0.0" : "-0.0";
-    return Number.isFinite(value) ? String(value) : undefined;
-  }
+  if (name === "float") return floatBound(Math.fround(Number(text)), isMax);
+  if (name === "double") return floatBound(Number(text), isMax);
   const number = text.replace(/^(-?)\./, "$10.");
   return /^-?(0|[1-9]\d*)(\.\d+)?$/.test(number) ? number : undefined;
+}
+
+/** The log has milliseconds, so the minimum is rounded down and the maximum up. */
+function timestampBound(text: string, isInstant: boolean, isMax: boolean): string | undefined {
+  const microseconds = ticksOfTime(text, 1000n);
+  if (microseconds === undefined) return undefined;
+  const shifted = isMax ? microseconds + 999n : microseconds;
+  const iso = new Date(Number((shifted - (((shifted % 1000n) + 1000n) % 1000n)) / 1000n)).toJSON() ?? "";
+  if (!/^(?!0000)\d{4}-/.test(iso)) return undefined;
+  return `"${isInstant ? iso : iso.slice(0, -1)}"`;
+}
+
+function floatBound(value: number, isMax: boolean): string | undefined {
+  // Some readers order -0 before 0.
+  if (value === 0) return isMax ? "0.0" : "-0.0";
+  return Number.isFinite(value) ? String(value) : undefined;
 }
 
 /** Shortens long text outwards: a minimum to its beginning, and a maximum to the next text after all with that beginning. */

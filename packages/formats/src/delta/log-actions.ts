@@ -131,20 +131,22 @@ export function* readActions(detail: LogDetail, files: readonly InputFile[]): Ge
   const inCommits = detail === "metadata" ? without("add", "remove") : COLUMNS;
   const inCheckpoints = detail === "files" || detail === "statistics" ? without("remove") : inCommits;
   for (const file of files) {
-    // The order of a checkpoint's actions does not matter.
     const isCheckpoint = file.path.endsWith(".parquet");
+    // The order of a checkpoint's actions does not matter, so its files can be collected in blocks.
     const packed: FileAction[] = [];
-    for (const line of readLines(file, inCheckpoints)) {
-      for (const action of stateActions(line, inCommits)) {
-        const add = detail === "tombstones" ? undefined : action.add;
-        if (add?.stats !== undefined)
-          Object.assign(add, { numRecords: countIn(add.stats), stats: detail === "files" ? undefined : add.stats });
-        if (add === undefined || !isCheckpoint || !canPack(add)) yield action;
-        else if (packed.push(add) === FILES_PER_BLOCK) yield { block: pack(packed.splice(0)) };
-      }
+    for (const action of actionsOf(file, inCheckpoints, inCommits)) {
+      const add = detail === "tombstones" ? undefined : action.add;
+      if (add?.stats !== undefined)
+        Object.assign(add, { numRecords: countIn(add.stats), stats: detail === "files" ? undefined : add.stats });
+      if (add === undefined || !isCheckpoint || !canPack(add)) yield action;
+      else if (packed.push(add) === FILES_PER_BLOCK) yield { block: pack(packed.splice(0)) };
     }
     if (packed.length > 0) yield { block: pack(packed) };
   }
+}
+
+function* actionsOf(file: InputFile, inCheckpoints: typeof COLUMNS, inCommits: typeof COLUMNS): Generator<Action> {
+  for (const line of readLines(file, inCheckpoints)) yield* stateActions(line, inCommits);
 }
 
 /** The planner must see deletion vectors and files in other stores, and the rest must fit in lines of JSON. */

@@ -7,7 +7,7 @@ import { type DeltaCommit, type SaveDeltaOptions, VolleyError } from "volley";
 import { postEvent } from "volley/extend";
 import { accessOf, type TableAccess } from "./table-log.js";
 import { isSameName } from "./table-schema.js";
-import { readLatestState, type TableState } from "./table-state.js";
+import { readLatestState, type StateDetail, type TableState } from "./table-state.js";
 import { listLogOfTarget } from "./target-directory.js";
 import type { DeltaBatch, DeltaCall, DeltaOperation } from "./transaction-types.js";
 import { type Change, refuseClustered, requireWritable } from "./writer-features.js";
@@ -50,9 +50,38 @@ export interface DeltaTarget {
 
 export async function openDelta(call: DeltaCall, operation: DeltaOperation): Promise<DeltaTarget> {
   const { name, batch } = operation;
+  const target = targetOf(call, operation);
+  const { table, options, mustBeNew } = target;
+  const detail = detailOf(target);
+  const listed = await listLogOfTarget(table, detail, ["WRITE", "MERGE", "REFRESH"].includes(name));
+  if (listed === undefined) {
+    batch?.checkLastBatch?.(-1);
+    return { ...target, state: undefined, isDone: false };
+  }
+  const { idempotencyKey: key } = options;
+  const refusesExisting = mustBeNew && options.mode !== "ignore";
+  // With a key, this may repeat the save that has created the table, which only the log can tell.
+  if (refusesExisting && key === undefined) throw tableExists(table.path);
+  const state = await readLatestState(table, detail, listed);
+  if (key !== undefined && state.txns.has(key)) {
+    const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}. If these are new or corrected rows, give them another key`;
+    postEvent(call.context, { kind: "warning", code: "SAVE_SKIPPED", message });
+    return { ...target, state, isDone: true };
+  }
+  if (refusesExisting) throw tableExists(table.path);
+  if (mustBeNew) return { ...target, state, isDone: true };
+  checkExistingTable(target, state);
+  return { ...target, state, isDone: batch !== undefined && hasBatch(table.path, state, batch) };
+}
+
+/** What is known of an operation before its table is read. */
+type UnreadTarget = Omit<DeltaTarget, "state" | "isDone">;
+
+function targetOf(call: DeltaCall, operation: DeltaOperation): UnreadTarget {
+  const { name } = operation;
   const given: SaveDeltaOptions = operation.options ?? {};
   const options = { ...given, partitionBy: [given.partitionBy ?? []].flat() };
-  const { mode = "errorIfExists", replaceWhere, overwriteSchema = false, partitionBy } = options;
+  const { mode = "errorIfExists", replaceWhere, overwriteSchema = false } = options;
   if (replaceWhere !== undefined && mode !== "overwrite")
     throw invalidOperation(call, 'replaceWhere needs the mode "overwrite"');
   if (overwriteSchema && (mode !== "overwrite" || replaceWhere !== undefined))
@@ -60,43 +89,40 @@ export async function openDelta(call: DeltaCall, operation: DeltaOperation): Pro
       call,
       'overwriteSchema needs the mode "overwrite" without replaceWhere, because it replaces all rows',
     );
-  const ofSave = mode === "overwrite" || mode === "overwritePartitions" ? "overwrite" : "keep";
-  let change = name === "WRITE" ? ofSave : CHANGES[name];
-  if (operation.name === "MERGE" && operation.onlyInserts) change = "insert";
+  const change = changeOf(operation, mode);
   const setsMetadata = overwriteSchema || OF_ALL_ROWS.includes(name) || OF_METADATA.includes(name);
   const mustBeNew = name === "WRITE" && (mode === "errorIfExists" || mode === "ignore");
-  const table = accessOf(call);
-  const target = { call, table, operation, options, change, setsMetadata, mustBeNew };
+  return { call, table: accessOf(call), operation, options, change, setsMetadata, mustBeNew };
+}
 
-  const detailOfSave = change === "keep" ? "metadata" : "files";
-  const detail = name === "WRITE" || OF_METADATA.includes(name) ? detailOfSave : "statistics";
-  const listed = await listLogOfTarget(table, detail, ["WRITE", "MERGE", "REFRESH"].includes(name));
-  if (listed === undefined) batch?.checkLastBatch?.(-1);
-  if (listed === undefined) return { ...target, state: undefined, isDone: false };
-  const { idempotencyKey: key } = options;
-  if (mustBeNew && mode !== "ignore" && key === undefined) throw tableExists(table.path);
-  const state = await readLatestState(table, detail, listed);
-  if (key !== undefined && state.txns.has(key)) {
-    const message = `${call.site} saves nothing, because ${table.path} already has the idempotencyKey ${JSON.stringify(key)}. If these are new or corrected rows, give them another key`;
-    postEvent(call.context, { kind: "warning", code: "SAVE_SKIPPED", message });
-    return { ...target, state, isDone: true };
-  }
-  if (mustBeNew && mode !== "ignore") throw tableExists(table.path);
-  if (mustBeNew) return { ...target, state, isDone: true };
+function changeOf(operation: DeltaOperation, mode: SaveDeltaOptions["mode"]): Change {
+  if (operation.name === "WRITE") return mode === "overwrite" || mode === "overwritePartitions" ? "overwrite" : "keep";
+  return operation.name === "MERGE" && operation.onlyInserts ? "insert" : CHANGES[operation.name];
+}
+
+/** Says how much of the log is needed: an append reads no list of files, and an overwrite no statistics of them. */
+function detailOf({ operation: { name }, change }: UnreadTarget): StateDetail {
+  if (name !== "WRITE" && !OF_METADATA.includes(name)) return "statistics";
+  return change === "keep" ? "metadata" : "files";
+}
+
+function checkExistingTable(target: UnreadTarget, state: TableState): void {
+  const { call, table, operation, options, change, setsMetadata } = target;
   requireWritable(table.path, state, change);
-  if (name === "OPTIMIZE") refuseClustered(table.path, state, "compact its files");
-  if (overwriteSchema) refuseClustered(table.path, state, "replace its columns");
+  if (operation.name === "OPTIMIZE") refuseClustered(table.path, state, "compact its files");
+  if (options.overwriteSchema) refuseClustered(table.path, state, "replace its columns");
+  const { batch } = operation;
   batch?.checkLastBatch?.(Number(state.txns.get(batch.queryId)?.version ?? -1));
+  const { partitionBy } = options;
   const names = state.partitionColumns.map(({ name }) => name);
   const isSame = partitionBy.length === names.length && partitionBy.every((name, at) => isSameName(name, names[at]!));
-  if (partitionBy.length > 0 && !setsMetadata && !isSame)
-    throw invalidOperation(
-      call,
-      `partitionBy is ${JSON.stringify(partitionBy)}, but ${table.path} is ` +
-        `${names.length === 0 ? "not partitioned" : `partitioned by ${JSON.stringify(names)}`}. ` +
-        "Leave out partitionBy to keep the table's partitioning",
-    );
-  return { ...target, state, isDone: batch !== undefined && hasBatch(table.path, state, batch) };
+  if (partitionBy.length === 0 || setsMetadata || isSame) return;
+  throw invalidOperation(
+    call,
+    `partitionBy is ${JSON.stringify(partitionBy)}, but ${table.path} is ` +
+      `${names.length === 0 ? "not partitioned" : `partitioned by ${JSON.stringify(names)}`}. ` +
+      "Leave out partitionBy to keep the table's partitioning",
+  );
 }
 
 /** Returns the state for an operation that creates no table. Throws FILE_NOT_FOUND if there is none. */

@@ -71,30 +71,48 @@ export function parseMetadata(table: string, json: unknown, wantedId: bigint | u
   const snapshot = findSnapshot(table, metadata, wantedId);
   if (snapshot?.["key-id"] != null) throw new Error("encrypted Iceberg tables are not supported");
 
+  // As in Spark, the current snapshot has the current schema, which may have changed since the snapshot was made.
+  const schemaId = (wantedId === undefined ? undefined : snapshot?.["schema-id"]) ?? metadata["current-schema-id"];
+  const schemas = parseSchemas(metadata, version, schemaId);
+  const hasOneSpec = version === 1 && metadata["partition-specs"] == null;
+  const specs = hasOneSpec
+    ? [{ "spec-id": 0, fields: metadata["partition-spec"] }]
+    : objects(metadata, "partition-specs");
+  return {
+    ...schemas,
+    idToSpec: new Map(
+      specs.map((spec) => [integer(spec, "spec-id"), objects(spec, "fields").map(parsePartitionField)]),
+    ),
+    ...parseSnapshot(snapshot, version),
+  };
+}
+
+/** Returns the columns of one schema. Deletes may also name fields that only the other schemas have. */
+function parseSchemas(
+  metadata: Json,
+  version: number,
+  schemaId: unknown,
+): Pick<SnapshotMetadata, "columns" | "idToPath"> {
   const idToNames = nameMapping(metadata);
   const hasOneSchema = version === 1 && metadata["schemas"] == null;
   const schemas = hasOneSchema ? [object(metadata["schema"], '"schema"')] : objects(metadata, "schemas");
-  // As in Spark, the current snapshot has the current schema, which may have changed since the snapshot was made.
-  const schemaId = (wantedId === undefined ? undefined : snapshot?.["schema-id"]) ?? metadata["current-schema-id"];
   const schema = hasOneSchema ? schemas[0] : schemas.find((each) => (each["schema-id"] ?? 0) === schemaId);
   if (schema === undefined) throw new Error(`it has no schema with the id ${schemaId}`);
   const columns = parseFields(schema, idToNames);
   const idToPath = new Map(schemas.flatMap((each) => (each === schema ? [] : otherPaths(each, idToNames))));
   for (const [id, path] of pathsOf(columns)) idToPath.set(id, path);
+  return { columns, idToPath };
+}
 
-  const hasOneSpec = version === 1 && metadata["partition-specs"] == null;
-  const specs = hasOneSpec
-    ? [{ "spec-id": 0, fields: metadata["partition-spec"] }]
-    : objects(metadata, "partition-specs");
+/** A table without rows may have no snapshot. One of version 1 may list its manifests itself, instead of in a file. */
+function parseSnapshot(
+  snapshot: Json | undefined,
+  version: number,
+): Omit<SnapshotMetadata, "columns" | "idToPath" | "idToSpec"> {
   const summary = snapshot?.["summary"] as Json | undefined;
   const hasOwnList = version === 1 && snapshot?.["manifest-list"] == null && snapshot?.["manifests"] != null;
   return {
     snapshotId: snapshot && String(snapshot["snapshot-id"]),
-    columns,
-    idToPath,
-    idToSpec: new Map(
-      specs.map((spec) => [integer(spec, "spec-id"), objects(spec, "fields").map(parsePartitionField)]),
-    ),
     manifestList: snapshot === undefined || hasOwnList ? undefined : text(snapshot, "manifest-list"),
     manifests: hasOwnList ? array(snapshot, "manifests").map(String) : [],
     dataFileCount: Number(summary?.["total-data-files"] ?? Number.NaN),

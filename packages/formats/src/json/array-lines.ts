@@ -29,42 +29,103 @@ export function* arrayLines(
   path: string,
   { isWhole = true, isOneArray = false } = {},
 ): Generator<Uint8Array> {
-  const invalid = (problem: string) => new VolleyError("INVALID_DATA", `${path} ${problem}`, { details: { path } });
-  let depth = 0;
-  let offset = 0;
-  let isInArray = false;
-  let hasEnded = false;
-  let isInString = false;
-  let isEscaped = false;
-  for (const chunk of chunks) {
-    const bytes = new Uint8Array(chunk);
-    for (let at = 0; at < bytes.length; at++) {
-      const byte = bytes[at];
-      if (hasEnded && (byte as number) > SPACE)
-        throw invalid(
-          `continues after its array, at byte ${offset + at}. If each line is a row, pass multiLine: false. If each element is, pass multiLine: true`,
-        );
-      if (isInString) {
-        isInString = isEscaped || byte !== QUOTE;
-        isEscaped = !isEscaped && byte === BACKSLASH;
-      } else if (byte === QUOTE) isInString = true;
-      else if (byte === OPEN_ARRAY && depth === 0 && !isInArray) {
-        isInArray = true;
-        bytes[at] = SPACE;
-      } else if (byte === OPEN_ARRAY || byte === OPEN_OBJECT) depth++;
-      else if (byte === CLOSE_ARRAY && depth === 0 && isInArray) {
-        isInArray = false;
-        hasEnded = isOneArray;
-        bytes[at] = LF;
-      } else if (byte === CLOSE_ARRAY || byte === CLOSE_OBJECT) {
-        if (depth === 0) throw invalid(`has a closing bracket without an opening one at byte ${offset + at}`);
-        depth--;
-      } else if (byte === COMMA && depth === 0 && isInArray) bytes[at] = LF;
-      else if ((byte === LF || byte === CR) && (depth > 0 || isInArray)) bytes[at] = SPACE;
-    }
-    offset += bytes.length;
-    yield bytes;
+  const splitter = new ArraySplitter(path, isOneArray);
+  for (const chunk of chunks) yield splitter.rewrite(new Uint8Array(chunk));
+  if (isWhole) splitter.requireEnd();
+}
+
+/** Turns `[{"a":\n1},2]` into ` {"a": 1}\n2\n`, one chunk after another. */
+class ArraySplitter {
+  readonly #path: string;
+  readonly #isOneArray: boolean;
+  /** The open brackets, not counting the outermost array. */
+  #depth = 0;
+  /** The offset of the current chunk. */
+  #offset = 0;
+  #isInArray = false;
+  #hasEnded = false;
+  #isInString = false;
+  #isEscaped = false;
+
+  constructor(path: string, isOneArray: boolean) {
+    this.#path = path;
+    this.#isOneArray = isOneArray;
   }
-  if (isWhole && (isInArray || isInString || depth > 0))
-    throw invalid("ends inside a JSON value. It is incomplete, or a bracket or a quote is missing");
+
+  /** Changes the bytes in place. */
+  rewrite(bytes: Uint8Array): Uint8Array {
+    let at = this.#isInString ? this.#afterString(bytes, 0) : 0;
+    while (at < bytes.length) {
+      const byte = bytes[at] as number;
+      if (this.#hasEnded && byte > SPACE)
+        throw this.#invalid(
+          `continues after its array, at byte ${this.#offset + at}. If each line is a row, pass multiLine: false. If each element is, pass multiLine: true`,
+        );
+      if (byte === QUOTE) {
+        at = this.#afterString(bytes, at + 1);
+      } else {
+        bytes[at] = this.#replacementOf(byte, at);
+        at++;
+      }
+    }
+    this.#offset += bytes.length;
+    return bytes;
+  }
+
+  requireEnd(): void {
+    if (this.#isInArray || this.#isInString || this.#depth > 0)
+      throw this.#invalid("ends inside a JSON value. It is incomplete, or a bracket or a quote is missing");
+  }
+
+  /** Returns the offset after the closing quote, or the end of the chunk if the string goes on. */
+  #afterString(bytes: Uint8Array, start: number): number {
+    let isEscaped = this.#isEscaped;
+    let at = start;
+    for (; at < bytes.length && (isEscaped || bytes[at] !== QUOTE); at++)
+      isEscaped = !isEscaped && bytes[at] === BACKSLASH;
+    this.#isEscaped = isEscaped;
+    this.#isInString = at === bytes.length;
+    return this.#isInString ? at : at + 1;
+  }
+
+  #replacementOf(byte: number, at: number): number {
+    switch (byte) {
+      case OPEN_ARRAY:
+      case OPEN_OBJECT:
+        return this.#open(byte);
+      case CLOSE_ARRAY:
+      case CLOSE_OBJECT:
+        return this.#close(byte, at);
+      case COMMA:
+        return this.#depth === 0 && this.#isInArray ? LF : byte;
+      case LF:
+      case CR:
+        return this.#depth > 0 || this.#isInArray ? SPACE : byte;
+      default:
+        return byte;
+    }
+  }
+
+  #open(bracket: number): number {
+    const isOutermostArray = bracket === OPEN_ARRAY && this.#depth === 0 && !this.#isInArray;
+    if (isOutermostArray) this.#isInArray = true;
+    else this.#depth++;
+    return isOutermostArray ? SPACE : bracket;
+  }
+
+  #close(bracket: number, at: number): number {
+    if (this.#depth > 0) {
+      this.#depth--;
+      return bracket;
+    }
+    if (bracket !== CLOSE_ARRAY || !this.#isInArray)
+      throw this.#invalid(`has a closing bracket without an opening one at byte ${this.#offset + at}`);
+    this.#isInArray = false;
+    this.#hasEnded = this.#isOneArray;
+    return LF;
+  }
+
+  #invalid(problem: string): VolleyError {
+    return new VolleyError("INVALID_DATA", `${this.#path} ${problem}`, { details: { path: this.#path } });
+  }
 }

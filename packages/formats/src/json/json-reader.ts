@@ -63,17 +63,12 @@ function openLines(given: FileRange, type: ValueType | undefined, settings: Json
 
 export const jsonReader: FormatReader<JsonSettings> = {
   *read(range, context, settings) {
-    const { encoding } = settings;
-    const build = valueBuilder(range.file, context);
-    const parse = lineParser(context);
-    const scan = encoding === undefined ? scanningReader(range.file, context) : undefined;
+    const parser = new JsonLineParser(range.file, context, settings);
+    const scan = settings.encoding === undefined ? scanningReader(range.file, context) : undefined;
     const lines = openLines(range, context.type, settings);
     if (lines === undefined) return;
     const { window, shape } = lines;
     const needsExactNumbers = longNumberFinder(window, context);
-    let mayBeFlat = encoding === undefined && context.isInlined === true && context.type === undefined;
-    mayBeFlat &&= context.schema === undefined && (range.file.partitionValues ?? []).length === 0;
-    let readFlat: FlatLineReader | undefined;
     const declared = requiredFields(context.type).filter(({ name }) => !isDirectoryColumn(range.file, name));
     const search = new FieldSearch(range.file, declared);
     let searched: Uint8Array | undefined;
@@ -82,39 +77,15 @@ export const jsonReader: FormatReader<JsonSettings> = {
     try {
       while (window.hasRecord()) {
         start = window.at;
-        if (window.bytes !== searched) {
+        if (window.bytes !== searched && !search.isDone) {
           searched = window.bytes;
-          if (!search.isDone) search.search(window.bytes, (from, until) => window.excerpt(from, until));
+          search.search(window.bytes, (from, until) => window.excerpt(from, until));
         }
-        const scanned = readFlat === undefined || needsExactNumbers() ? scan?.(window) : readFlat(window);
-        if (scanned !== undefined) {
-          yield scanned;
-          continue;
-        }
-        const end = window.findLineEnd();
-        const next = window.afterLineEnd(end);
-        if (next < 0) {
-          window.extend();
-          continue;
-        }
-        window.at = next;
-        const damage = context.badRecords.isComplete ? window.encodingProblem(start, end) : undefined;
-        const line = damage === undefined ? window.decode(start, end) : window.excerpt(start, end);
-        if (line.trim() === "") continue;
-        const value = damage ?? (needsExactNumbers() ? parseExactly(line, context) : parseLine(line, parse));
-        const row = value instanceof Rejection ? value : build(value);
-        if (mayBeFlat && !(value instanceof Rejection)) {
-          readFlat = flatLineReader(line, context.usedFields);
-          mayBeFlat = false;
-        }
-        if (row instanceof Rejection)
-          context.badRecords.report(
-            window.positionOf(start),
-            row,
-            () => line,
-            () => (shape === "lines" ? fragmentHint(line) : ""),
-          );
-        else yield row;
+        // The two quick readers take a line straight from the bytes, and leave any unusual one to the parser.
+        const { readFlat } = parser;
+        let row: unknown = readFlat === undefined || needsExactNumbers() ? scan?.(window) : readFlat(window);
+        if (row === undefined) row = parser.next(window, shape, needsExactNumbers);
+        if (row !== NO_ROW) yield row;
       }
       search.report();
     } finally {
@@ -124,6 +95,52 @@ export const jsonReader: FormatReader<JsonSettings> = {
     }
   },
 };
+
+const NO_ROW = Symbol("no row");
+
+/** Decodes and parses whole lines, which works for any line. */
+class JsonLineParser {
+  /** Set once a line has shown the fields of the file, if they are all scalars and need no conversion. */
+  readFlat: FlatLineReader | undefined;
+  readonly #context: ReadContext;
+  readonly #build: ReturnType<typeof valueBuilder>;
+  readonly #parse: ReturnType<typeof lineParser>;
+  #mayBeFlat: boolean;
+
+  constructor(file: InputFile, context: ReadContext, { encoding }: JsonSettings) {
+    this.#context = context;
+    this.#build = valueBuilder(file, context);
+    this.#parse = lineParser(context);
+    const isUnconverted = context.type === undefined && context.schema === undefined && !file.partitionValues?.length;
+    this.#mayBeFlat = encoding === undefined && context.isInlined === true && isUnconverted;
+  }
+
+  /** Returns NO_ROW for a blank line, for a bad record, and if the window first had to read more of the line. */
+  next(window: TextWindow, shape: JsonShape, needsExactNumbers: () => boolean): unknown {
+    const context = this.#context;
+    const start = window.at;
+    const end = window.findLineEnd();
+    const next = window.afterLineEnd(end);
+    if (next < 0) {
+      window.extend();
+      return NO_ROW;
+    }
+    window.at = next;
+    const damage = context.badRecords.isComplete ? window.encodingProblem(start, end) : undefined;
+    const line = damage === undefined ? window.decode(start, end) : window.excerpt(start, end);
+    if (line.trim() === "") return NO_ROW;
+    const value = damage ?? (needsExactNumbers() ? parseExactly(line, context) : parseLine(line, this.#parse));
+    const row = value instanceof Rejection ? value : this.#build(value);
+    if (this.#mayBeFlat && !(value instanceof Rejection)) {
+      this.readFlat = flatLineReader(line, context.usedFields);
+      this.#mayBeFlat = false;
+    }
+    if (!(row instanceof Rejection)) return row;
+    const hint = () => (shape === "lines" ? fragmentHint(line) : "");
+    context.badRecords.report(window.positionOf(start), row, () => line, hint);
+    return NO_ROW;
+  }
+}
 
 /** Returns the fields that are not marked optional, at any depth. */
 function requiredFields(type: ValueType | undefined): DeclaredField[] {

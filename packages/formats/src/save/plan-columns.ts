@@ -101,22 +101,11 @@ export function columnPlanner(
     const isComplete = listed === given && !lacksFields && hasTypes(format, table, declared);
     if (isComplete || !readsRows) return { ...known, type: declared, isComplete, hasRows: false };
     const count = await planner.numPartitions(types);
-    const type = await keep(async (width) => {
-      let found: (StructType | null)[] = [];
-      let merged: StructType | undefined;
-      // The partitions that decide do not depend on the width, so that every machine infers the same columns.
-      for (let start = 0, end = examine === "all" ? count : 1; start < count; start = end, end *= SCALE_UP_FACTOR) {
-        const length = Math.min(Math.max(end, width), count) - found.length;
-        const partitions = Array.from({ length }, (_, index) => found.length + index);
-        if (length > 0)
-          found = [...found, ...(await planner.collect(types, examine === "all" ? undefined : partitions))];
-        for (const other of found.slice(start, end)) {
-          if (other !== null) merged = completeType(merged ?? NO_FIELDS, other);
-        }
-        if (merged !== undefined && hasTypes(format, table, merged)) break;
-      }
-      return merged;
-    });
+    const collect = (partitions: number[]) => planner.collect(types, examine === "all" ? undefined : partitions);
+    const suffices = (type: StructType) => hasTypes(format, table, type);
+    const type = await keep((width) =>
+      mergeTypes({ count, first: examine === "all" ? count : 1, width }, collect, suffices),
+    );
     return { ...known, type: type ?? declared, isComplete: type !== undefined, hasRows: type !== undefined };
   };
 }
@@ -226,4 +215,26 @@ function warnOfManyColumns(type: StructType, known: StructType): void {
     `this save has more than ${USUAL_COLUMNS_MAX} columns, because each key of ${subject} becomes one. If those keys are ids, ` +
       "pass a schema that declares the object as z.json(), or as a map with z.record(z.string(), ...)",
   );
+}
+
+/**
+ * Merges the types of the `first` partitions, and then of ever more, until the result `suffices`. A job examines at least
+ * `width` partitions, but those that decide do not depend on that, so that every machine infers the same columns.
+ */
+async function mergeTypes(
+  { count, first, width }: { count: number; first: number; width: number },
+  collect: (partitions: number[]) => Promise<readonly (StructType | null)[]>,
+  suffices: (type: StructType) => boolean,
+): Promise<StructType | undefined> {
+  let found: (StructType | null)[] = [];
+  let merged: StructType | undefined;
+  for (let start = 0, end = first; start < count; start = end, end *= SCALE_UP_FACTOR) {
+    const length = Math.min(Math.max(end, width), count) - found.length;
+    if (length > 0) found = [...found, ...(await collect(Array.from({ length }, (_, index) => found.length + index)))];
+    for (const other of found.slice(start, end)) {
+      if (other !== null) merged = completeType(merged ?? NO_FIELDS, other);
+    }
+    if (merged !== undefined && suffices(merged)) break;
+  }
+  return merged;
 }

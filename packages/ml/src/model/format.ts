@@ -19,31 +19,33 @@ export function encodeModel(data: ModelData, rdds: RDD<unknown>[] = []): ModelJS
 }
 
 /** Functions are left out. `reject` is called for them and for other values that would not be restored. */
-export function encodeValue(root: unknown, rdds: RDD<unknown>[] = [], reject?: (value: unknown) => void): unknown {
-  const encode = (value: unknown): unknown => {
-    if (Object.is(value, -0)) return { $number: "-0" };
-    if (typeof value === "number") return Number.isFinite(value) ? value : { $number: String(value) };
-    if (typeof value === "bigint") return { $bigint: String(value) };
-    if (typeof value === "function" || typeof value === "symbol") return void reject?.(value);
-    if (typeof value !== "object" || value === null) return value;
-    if (ArrayBuffer.isView(value)) reject?.(value);
-    if (Array.isArray(value) || ArrayBuffer.isView(value))
-      return Array.from(value as unknown[], (element) =>
-        element === undefined ? { $undefined: true } : (encode(element) ?? null),
-      );
-    if (value instanceof RegExp) return { $regexp: [value.source, value.flags] };
-    if (value instanceof Date) return { $date: encode(value.getTime()) };
-    if (value instanceof Map) return { $map: encode([...value]) };
-    if (value instanceof Set) return { $set: encode([...value]) };
-    if (![Object.prototype, null].includes(Object.getPrototypeOf(value))) reject?.(value);
-    if (value instanceof RDD) return { $rdd: rdds.push(value) - 1 };
-    const entries = Object.entries(value).flatMap(([key, field]) => {
-      const encoded = encode(field);
-      return encoded === undefined ? [] : [[key, encoded] as const];
-    });
-    return entries.some(([key]) => key.startsWith("$")) ? { $object: entries } : Object.fromEntries(entries);
-  };
-  return encode(root);
+export function encodeValue(value: unknown, rdds: RDD<unknown>[] = [], reject?: (value: unknown) => void): unknown {
+  if (Object.is(value, -0)) return { $number: "-0" };
+  if (typeof value === "number") return Number.isFinite(value) ? value : { $number: String(value) };
+  if (typeof value === "bigint") return { $bigint: String(value) };
+  if (typeof value === "function" || typeof value === "symbol") return void reject?.(value);
+  return typeof value === "object" && value !== null ? encodeObject(value, rdds, reject) : value;
+}
+
+function encodeObject(value: object, rdds: RDD<unknown>[], reject: ((value: unknown) => void) | undefined): unknown {
+  const encode = (part: unknown) => encodeValue(part, rdds, reject);
+  if (ArrayBuffer.isView(value)) reject?.(value);
+  if (Array.isArray(value) || ArrayBuffer.isView(value))
+    return Array.from(value as unknown[], (element) =>
+      element === undefined ? { $undefined: true } : (encode(element) ?? null),
+    );
+  if (value instanceof RegExp) return { $regexp: [value.source, value.flags] };
+  if (value instanceof Date) return { $date: encode(value.getTime()) };
+  if (value instanceof Map) return { $map: encode([...value]) };
+  if (value instanceof Set) return { $set: encode([...value]) };
+  if (![Object.prototype, null].includes(Object.getPrototypeOf(value))) reject?.(value);
+  if (value instanceof RDD) return { $rdd: rdds.push(value) - 1 };
+  const entries = Object.entries(value).flatMap(([key, field]) => {
+    const encoded = encode(field);
+    return encoded === undefined ? [] : [[key, encoded] as const];
+  });
+  // A key such as "$date" would be taken for one of the tags above.
+  return entries.some(([key]) => key.startsWith("$")) ? { $object: entries } : Object.fromEntries(entries);
 }
 
 /** Validates and deserializes a model or its JSON text. `openRdd` returns an RDD that was saved with it. */

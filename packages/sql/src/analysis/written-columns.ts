@@ -54,84 +54,116 @@ const ORDERING_BY = /^(arg_?(min|max)(_null)?|(min|max)_by)$/;
 const KEEPS_COLUMNS = /^LOGICAL_(FILTER|ORDER_BY|LIMIT|TOP_N|DISTINCT|SAMPLE|WINDOW|UNNEST)$/;
 
 export function writtenUses(plan: object, marked: readonly TableColumn[]): WrittenUses {
-  const ordered = new Set<TableColumn>();
-  const asText = new Set<TableColumn>();
-  const commonTables = new Map<number | undefined, Outputs>();
+  const finder = new UseFinder(marked);
+  const [root] = (plan as { plans: Operator[] }).plans;
+  const result = root === undefined ? [] : finder.visit(root).columns;
+  return { result, ordered: finder.ordered, asText: finder.asText };
+}
 
-  function columnOf(expression: Expression | undefined, input: Outputs): TableColumn | undefined {
-    if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0];
-    return expression?.alias?.startsWith(MARK) ? marked[Number(expression.alias.slice(MARK.length))] : undefined;
+/** Follows the marked columns up through a plan, in which an expression refers to its input by position. */
+class UseFinder {
+  readonly ordered = new Set<TableColumn>();
+  readonly asText = new Set<TableColumn>();
+  readonly #marked: readonly TableColumn[];
+  readonly #commonTables = new Map<number | undefined, Outputs>();
+
+  constructor(marked: readonly TableColumn[]) {
+    this.#marked = marked;
   }
 
-  function order(expression: Expression | undefined, input: Outputs): void {
-    const column = columnOf(expression, input);
-    if (column?.written?.doubt !== undefined) ordered.add(column);
-  }
-
-  function inspect(parts: unknown, input: Outputs): void {
-    for (const key of findAll(parts, (node): node is { expression: Expression } => "null_order" in node))
-      order(key.expression, input);
-    for (const { type, return_type, qname, children = [] } of findAll(
-      parts,
-      (node): node is Expression => "expression_class" in node,
-    )) {
-      const name = qname?.path.at(-1) ?? "";
-      if (ORDERS.test(type) || ORDERING_FUNCTIONS.test(name)) for (const child of children) order(child, input);
-      if (ORDERING_BY.test(name)) order(children[1], input);
-      for (const column of children.map((child) => columnOf(child, input))) {
-        const { format } = column?.written ?? {};
-        if (column === undefined || format === undefined) continue;
-        const isWritten = ({ children: [constant] = [] }: Expression) => {
-          const text = constant?.value?.value;
-          return typeof text === "string" && (valueParser(format)(text) ?? text) !== text;
-        };
-        const isCastToText = type === "OPERATOR_CAST" && return_type?.id === "VARCHAR";
-        if (isCastToText || (/^COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)$/.test(type) && children.some(isWritten)))
-          asText.add(column);
-      }
-    }
-  }
-
-  function visit(operator: Operator): Outputs {
+  visit(operator: Operator): Outputs {
     const { type, children = [], conditions = [], ...own } = operator;
     const sides: Outputs[] = [];
     for (const child of children) {
-      sides.push(visit(child));
-      if (sides.length === 1 && /_CTE$/.test(type)) commonTables.set(operator.table_index, sides[0] as Outputs);
+      sides.push(this.visit(child));
+      // The first child of a common table defines it, and the second reads it.
+      if (sides.length === 1 && /_CTE$/.test(type)) this.#commonTables.set(operator.table_index, sides[0] as Outputs);
     }
     const [left = unmarked(0), right = unmarked(0)] = sides;
-    const input = left.isComplete
-      ? { columns: [...left.columns, ...right.columns], isComplete: right.isComplete }
-      : left;
-    inspect(own, input);
+    this.#inspect(own, joined(left, right));
     for (const condition of conditions) {
-      for (const [side, from] of [
-        [condition.left, left],
-        [condition.right, right],
-      ] as const) {
-        inspect(side, from);
-        if (ORDERS.test(condition.comparison ?? "")) order(side, from);
-      }
+      this.#inspectSide(condition.left, left, condition.comparison ?? "");
+      this.#inspectSide(condition.right, right, condition.comparison ?? "");
     }
-    const { expressions = [], groups = [], join_type: join = "" } = operator;
-    if (type === "LOGICAL_PROJECTION" || type === "LOGICAL_AGGREGATE_AND_GROUP_BY")
-      return { columns: [...groups, ...expressions].map((each) => columnOf(each, input)), isComplete: true };
-    if (/^LOGICAL_(WINDOW|UNNEST)$/.test(type)) return extended(left, expressions.length);
-    if (KEEPS_COLUMNS.test(type) || /^(SEMI|ANTI)$/.test(join)) return left;
-    if (join === "MARK") return extended(left, 1);
-    if (/^RIGHT_(SEMI|ANTI)$/.test(join) || /_CTE$/.test(type)) return right;
-    if (/_JOIN$|CROSS_PRODUCT/.test(type)) return input;
-    if (/^LOGICAL_(UNION|INTERSECT|EXCEPT)$/.test(type))
-      return { ...left, columns: left.columns.map((_, at) => sides.find(({ columns }) => columns[at])?.columns[at]) };
-    const width = (operator.chunk_types ?? operator.expr_types)?.length;
+    if (type === "LOGICAL_PROJECTION" || type === "LOGICAL_AGGREGATE_AND_GROUP_BY") {
+      const computed = [...(operator.groups ?? []), ...(operator.expressions ?? [])];
+      return { columns: computed.map((each) => this.#columnOf(each, joined(left, right))), isComplete: true };
+    }
+    return passedOutputs(operator, sides) ?? this.#outputsOfLeaf(operator);
+  }
+
+  #outputsOfLeaf({ cte_index = -1, chunk_types, expr_types }: Operator): Outputs {
+    const width = (chunk_types ?? expr_types)?.length;
     return (
-      commonTables.get(operator.cte_index ?? -1) ??
-      (width === undefined ? { columns: [], isComplete: false } : unmarked(width))
+      this.#commonTables.get(cte_index) ?? (width === undefined ? { columns: [], isComplete: false } : unmarked(width))
     );
   }
 
-  const [root] = (plan as { plans: Operator[] }).plans;
-  return { result: root === undefined ? [] : visit(root).columns, ordered, asText };
+  #inspectSide(side: Expression | undefined, input: Outputs, comparison: string): void {
+    this.#inspect(side, input);
+    if (ORDERS.test(comparison)) this.#order(side, input);
+  }
+
+  #inspect(parts: unknown, input: Outputs): void {
+    for (const key of findAll(parts, (node): node is { expression: Expression } => "null_order" in node))
+      this.#order(key.expression, input);
+    for (const expression of findAll(parts, (node): node is Expression => "expression_class" in node)) {
+      for (const operand of orderedOperands(expression)) this.#order(operand, input);
+      for (const operand of expression.children ?? []) {
+        const column = this.#columnOf(operand, input);
+        if (column !== undefined && treatsAsText(expression, column)) this.asText.add(column);
+      }
+    }
+  }
+
+  #order(expression: Expression | undefined, input: Outputs): void {
+    const column = this.#columnOf(expression, input);
+    if (column?.written?.doubt !== undefined) this.ordered.add(column);
+  }
+
+  #columnOf(expression: Expression | undefined, input: Outputs): TableColumn | undefined {
+    if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0];
+    return expression?.alias?.startsWith(MARK) ? this.#marked[Number(expression.alias.slice(MARK.length))] : undefined;
+  }
+}
+
+/** Returns the operands whose order decides the result: both in `a < b`, and the second in `arg_max(a, b)`. */
+function orderedOperands({ type, qname, children = [] }: Expression): readonly Expression[] {
+  const name = qname?.path.at(-1) ?? "";
+  if (ORDERS.test(type) || ORDERING_FUNCTIONS.test(name)) return children;
+  return ORDERING_BY.test(name) ? children.slice(1, 2) : [];
+}
+
+/** Whether an expression casts a converted column to text, or compares it with a value as the file writes it, such as '1,5'. */
+function treatsAsText({ type, return_type, children = [] }: Expression, column: TableColumn): boolean {
+  const format = column.written?.format;
+  if (format === undefined) return false;
+  if (type === "OPERATOR_CAST" && return_type?.id === "VARCHAR") return true;
+  const isWritten = ({ children: [constant] = [] }: Expression) => {
+    const text = constant?.value?.value;
+    return typeof text === "string" && (valueParser(format)(text) ?? text) !== text;
+  };
+  return /^COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)$/.test(type) && children.some(isWritten);
+}
+
+/** Returns the outputs of an operator that passes on the columns of its children, or undefined for any other. */
+function passedOutputs(
+  { type, expressions = [], join_type: join = "" }: Operator,
+  sides: readonly Outputs[],
+): Outputs | undefined {
+  const [left = unmarked(0), right = unmarked(0)] = sides;
+  if (/^LOGICAL_(WINDOW|UNNEST)$/.test(type)) return extended(left, expressions.length);
+  if (KEEPS_COLUMNS.test(type) || /^(SEMI|ANTI)$/.test(join)) return left;
+  if (join === "MARK") return extended(left, 1);
+  if (/^RIGHT_(SEMI|ANTI)$/.test(join) || /_CTE$/.test(type)) return right;
+  if (/_JOIN$|CROSS_PRODUCT/.test(type)) return joined(left, right);
+  if (!/^LOGICAL_(UNION|INTERSECT|EXCEPT)$/.test(type)) return undefined;
+  return { ...left, columns: left.columns.map((_, at) => sides.find(({ columns }) => columns[at])?.columns[at]) };
+}
+
+/** The positions of the right side are unknown unless the left side is complete. */
+function joined(left: Outputs, right: Outputs): Outputs {
+  return left.isComplete ? { columns: [...left.columns, ...right.columns], isComplete: right.isComplete } : left;
 }
 
 function unmarked(width: number): Outputs {

@@ -133,7 +133,7 @@ function withSmallFiles(plan: DeltaPlan): DeltaPlan {
 }
 
 async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild> {
-  const { action, target, query, analysis, index } = refresh;
+  const { target, analysis } = refresh;
   const { state, table } = target;
   if (state === undefined) return { reason: "created" };
   if (!wasRefreshed(state))
@@ -146,50 +146,65 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
   if (!hasCurrentFormat(state)) return { reason: "upgraded" };
   if (!hasDefinition(state, analysis.definition)) return { reason: "definition" };
 
-  const changed: ChangedInput[] = [];
-  const snapshotToChange = new Map<DeltaSnapshot, InputChange>();
-  const by = state.columns[index ?? -1];
-  let traces = new Map<DeltaSnapshot, InputTrace>();
-  try {
-    if (await isModified(target, state))
-      return { reason: "modified", problem: "another writer has changed its rows or its schema" };
-    for (const [at, input] of analysis.inputs.entries()) {
-      const change = await changeOfInput(state, input, at);
-      if (change === undefined)
-        return {
-          reason: "expired",
-          problem: `${input.snapshot.path} does not continue the version that was last read`,
-        };
-      if (change.hadOtherSchema) return { reason: "definition" };
-      if (change.hasNewVersion) snapshotToChange.set(input.snapshot, change);
-    }
-    if (snapshotToChange.size === 0) return { version: state.version, mode: "unchanged" };
-    const withFiles = [...snapshotToChange].filter(([, change]) => change.hasChangedFiles);
-    if (withFiles.length > 0) {
-      const traced = index === undefined || by === undefined ? undefined : { index, type: tableSqlType(by.type).sql };
-      traces = await traceInputs(action, query, traced);
-    }
-    for (const [snapshot, change] of withFiles) {
-      const trace = traces.get(snapshot);
-      if (trace === undefined) continue;
-      const changes = await change.open();
-      if (changes.length === 0) continue;
-      const removed = changes.flatMap((each) => (each.sign < 0 ? unpackFiles(each.snapshot.files) : []));
-      // A dimension is often overwritten as a whole, and is still cheap to compare beside its fact table.
-      const isCostly = !analysis.callsFunction && isMostOf([...traces.keys()], removed);
-      if (trace.obstacle === undefined) {
-        if (isCostly) return { reason: undefined };
-        changed.push({ trace, changes });
-      } else if (isCostly || (await hasChangedRows(action, { trace, changes }))) {
-        const problem = `${snapshot.path} has changed, and "${by?.name}" cannot be traced to it through ${trace.obstacle}`;
-        return { reason: "untraced", problem };
-      }
-    }
-  } catch (error) {
+  const found = await findChanges(refresh, state).catch((error: unknown): Rebuild => {
+    // A vacuum has removed the files of the versions that would have to be compared.
     if (!VolleyError.is(error, "FILE_NOT_FOUND")) throw error;
     return { reason: "expired", problem: error.message };
+  });
+  return "traces" in found ? refreshKeys(refresh, found.changed, found.traces) : found;
+}
+
+type TableState = NonNullable<Refresh["target"]["state"]>;
+
+interface TracedChanges {
+  readonly changed: ChangedInput[];
+  readonly traces: Map<DeltaSnapshot, InputTrace>;
+}
+
+/** Compares each input with the version that the last refresh has read. */
+async function findChanges(refresh: Refresh, state: TableState): Promise<TracedChanges | RefreshResult | Rebuild> {
+  if (await isModified(refresh.target, state))
+    return { reason: "modified", problem: "another writer has changed its rows or its schema" };
+  const snapshotToChange = new Map<DeltaSnapshot, InputChange>();
+  for (const [at, input] of refresh.analysis.inputs.entries()) {
+    const change = await changeOfInput(state, input, at);
+    if (change === undefined)
+      return { reason: "expired", problem: `${input.snapshot.path} does not continue the version that was last read` };
+    if (change.hadOtherSchema) return { reason: "definition" };
+    if (change.hasNewVersion) snapshotToChange.set(input.snapshot, change);
   }
-  return refreshKeys(refresh, changed, traces);
+  if (snapshotToChange.size === 0) return { version: state.version, mode: "unchanged" };
+  const withFiles = [...snapshotToChange].filter(([, change]) => change.hasChangedFiles);
+  return withFiles.length === 0 ? { changed: [], traces: new Map() } : traceChanges(refresh, state, withFiles);
+}
+
+/** Finds out how the changed rows of each input lead to keys of the table, unless a rebuild is cheaper or the only way. */
+async function traceChanges(
+  { action, query, analysis, index }: Refresh,
+  state: TableState,
+  inputs: readonly [DeltaSnapshot, InputChange][],
+): Promise<TracedChanges | Rebuild> {
+  const by = state.columns[index ?? -1];
+  const traced = index === undefined || by === undefined ? undefined : { index, type: tableSqlType(by.type).sql };
+  const traces = await traceInputs(action, query, traced);
+  const changed: ChangedInput[] = [];
+  for (const [snapshot, change] of inputs) {
+    const trace = traces.get(snapshot);
+    if (trace === undefined) continue;
+    const changes = await change.open();
+    if (changes.length === 0) continue;
+    const removed = changes.flatMap((each) => (each.sign < 0 ? unpackFiles(each.snapshot.files) : []));
+    // A dimension is often overwritten as a whole, and is still cheap to compare beside its fact table.
+    const isCostly = !analysis.callsFunction && isMostOf([...traces.keys()], removed);
+    if (trace.obstacle === undefined) {
+      if (isCostly) return { reason: undefined };
+      changed.push({ trace, changes });
+    } else if (isCostly || (await hasChangedRows(action, { trace, changes }))) {
+      const problem = `${snapshot.path} has changed, and "${by?.name}" cannot be traced to it through ${trace.obstacle}`;
+      return { reason: "untraced", problem };
+    }
+  }
+  return { changed, traces };
 }
 
 async function refreshKeys(

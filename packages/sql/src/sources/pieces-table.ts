@@ -110,42 +110,22 @@ export async function rowsTable(
   given: readonly object[] | RDD<object>,
   schema: GivenSchema | undefined,
   definedAt: CallSite,
-  { context, analyzer, settings, site, signal, isDryRun, onEnd }: Action,
+  action: Action,
   { isValidated = false } = {},
 ): Promise<Table> {
-  const kept =
-    schema === undefined && "getNumPartitions" in given
-      ? definedAt.attribute(() => keepableRows(given, definedAt.operator))
-      : undefined;
-  // A DataFrame outlives its first action, and its later ones must not repeat calls that may cost money.
-  if (kept?.hasCalls) retainRdd(kept.rdd, kept.rdd);
-  if (kept !== undefined) onEnd(kept.release);
-  const data = kept?.rdd ?? given;
+  const { context, analyzer, settings, signal } = action;
+  const { data, columns } =
+    schema === undefined
+      ? await withInferredColumns(given, definedAt, action)
+      : { data: given, columns: await declaredColumns(schema, analyzer) };
   const isArray = !("getNumPartitions" in data);
-  let columns: readonly TableColumn[];
-  if (schema === undefined) {
-    const firstRows = (rows: RDD<object>) =>
-      kept === undefined || kept.rdd === given || kept.hasCalls || isDryRun
-        ? rows.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal })
-        : kept.take(SAMPLE_ROWS, signal);
-    const sample = isArray ? data : await site.attribute(() => firstRows(data));
-    const stored = isArray ? UNKNOWN_TYPE : await rowTypeOf(data, { site, signal });
-    const records = sample
-      .map(withJsonResults)
-      .filter(isRecord)
-      .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
-    columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);
-    requireDistinct(columns.map(({ name }) => name));
-  } else {
-    columns = schema.kind === "zod" ? schema.columns : await resolveSchema(analyzer, schema.types);
-  }
   if (columns.length === 0) {
     throw new VolleyError("SQL_ANALYSIS", "createDataFrame needs a schema, or at least one object to infer it from");
   }
 
   const partitions = isArray ? Math.ceil(data.length / ROWS_PER_PARTITION) : await data.getNumPartitions({ signal });
-  const source =
-    partitions === 0 ? context.parallelize<object>([], 1) : isArray ? context.parallelize(data, partitions) : data;
+  let source = data as RDD<object>;
+  if (isArray || partitions === 0) source = context.parallelize(isArray ? data : [], Math.max(1, partitions));
   const spec = {
     columns,
     timeZone: settings.timeZone,
@@ -159,7 +139,7 @@ export async function rowsTable(
   );
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;
-  const distributedFor = isArray ? (partitions > 1 ? "it reads a large array" : undefined) : "it reads an RDD";
+  const reasonOfArray = partitions > 1 ? "it reads a large array" : undefined;
   const table = piecesTable({
     label: "rows",
     rdd,
@@ -167,7 +147,40 @@ export async function rowsTable(
     columns,
     rows,
     bytes,
-    distributedFor,
+    distributedFor: isArray ? reasonOfArray : "it reads an RDD",
   });
   return { ...table, mayVary: !isArray || schema?.kind === "zod" };
+}
+
+async function declaredColumns(schema: GivenSchema, analyzer: Action["analyzer"]): Promise<readonly TableColumn[]> {
+  return schema.kind === "zod" ? schema.columns : resolveSchema(analyzer, schema.types);
+}
+
+/** Returns the columns, and the rows to read instead of the given ones, which keep what the inference has computed. */
+async function withInferredColumns(
+  given: readonly object[] | RDD<object>,
+  definedAt: CallSite,
+  { site, signal, isDryRun, onEnd }: Action,
+): Promise<{ data: readonly object[] | RDD<object>; columns: readonly TableColumn[] }> {
+  if (!("getNumPartitions" in given)) return { data: given, columns: columnsOfSample(given, UNKNOWN_TYPE) };
+  const kept = definedAt.attribute(() => keepableRows(given, definedAt.operator));
+  // A DataFrame outlives its first action, and its later ones must not repeat calls that may cost money.
+  if (kept.hasCalls) retainRdd(kept.rdd, kept.rdd);
+  onEnd(kept.release);
+  const keepsSample = kept.rdd !== given && !kept.hasCalls && !isDryRun;
+  const sample = await site.attribute(() =>
+    keepsSample ? kept.take(SAMPLE_ROWS, signal) : kept.rdd.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal }),
+  );
+  return { data: kept.rdd, columns: columnsOfSample(sample, await rowTypeOf(kept.rdd, { site, signal })) };
+}
+
+/** `stored` is the type that the source of the rows states, as a Parquet file does. */
+function columnsOfSample(sample: readonly object[], stored: ValueType): readonly TableColumn[] {
+  const records = sample
+    .map(withJsonResults)
+    .filter(isRecord)
+    .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
+  const columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);
+  requireDistinct(columns.map(({ name }) => name));
+  return columns;
 }

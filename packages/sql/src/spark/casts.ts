@@ -48,35 +48,50 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
     .replace(/\s+not\s+null\s*$/, "")
     .trim();
   const type = Object.hasOwn(TYPE_NAMES, name) ? (TYPE_NAMES[name] as string) : name;
-  const keyword = onError === "null" ? "TRY_" : "";
-  const cast = (sql: string, to = type) => `${keyword}${castTo(sql, to)}`;
   if (/^timestamp(tz|_ltz)?$/.test(name)) return asInstant(x, onError);
   if (name === "date") return asDate(x, onError);
-  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name))
-    return x.type.id === "BLOB" && onError === "null"
-      ? once([x], (bytes) => `try(decode(${bytes}))`)
-      : castText(x.sql, x.type);
-  if (name === "binary") return isText(x) ? `encode(${x})` : cast(x.sql);
-  if (INTEGER.test(type)) {
-    if (isText(x)) return fromText(x, (text) => parseInteger(text, type), type, withFractionAdvice(onError));
-    // A long list of constants is planned faster without the calls.
-    if (x.known.isConstant && /^-?\d+\.\d*$/.test(x.sql)) return cast(x.sql.split(".")[0] as string);
-    if (isFloat(x.type) || isDecimal(x)) return cast(`trunc(${x})`);
-    return cast(isTimestamp(x.type) ? `floor(${unixSeconds(x)})` : x.sql);
-  }
-  if (INTEGER.test(type.replace(/(\[\d*\])+$/, ""))) return cast(truncatedItems(x.sql, x.type));
-  if (FRACTIONAL.test(type)) {
-    if (isText(x)) return fromText(x, (text) => parseFractional(text, type), type, onError);
-    if (isTimestamp(x.type)) return cast(unixSeconds(x));
-    const [, precision, scale = "0"] = /^(?:dec|decimal|numeric) ?\( *(\d+) *(?:, *(\d+) *)?\)$/.exec(type) ?? [];
-    if (precision === undefined) return cast(isDecimal(x) && exact(x).precision > DOUBLE_DIGITS ? asDouble(x) : x.sql);
-    if (!isFloat(x.type)) return cast(x.sql);
-    const digits = { precision: Number(precision), scale: Number(scale) };
-    return doubleAsDecimal(x.type.id === "FLOAT" ? asDouble(x) : x.sql, digits, `${keyword}CAST`);
-  }
-  if (!/^bool(ean)?$/.test(name)) return cast(x.sql, type === name ? written : type);
+  if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name)) return castToString(x, onError);
+  if (name === "binary") return isText(x) ? `encode(${x})` : plainCast(x.sql, type, onError);
+  if (INTEGER.test(type)) return castToInteger(x, type, onError);
+  if (INTEGER.test(type.replace(/(\[\d*\])+$/, ""))) return plainCast(truncatedItems(x.sql, x.type), type, onError);
+  if (FRACTIONAL.test(type)) return castToFractional(x, type, onError);
+  if (/^bool(ean)?$/.test(name)) return castToBoolean(x, type, onError);
+  // The names of a struct's fields keep their case.
+  return plainCast(x.sql, type === name ? written : type, onError);
+}
+
+function plainCast(sql: string, type: string, onError: OnError): string {
+  return `${onError === "null" ? "TRY_" : ""}${castTo(sql, type)}`;
+}
+
+function castToString(x: Operand, onError: OnError): string {
+  if (x.type.id === "BLOB" && onError === "null") return once([x], (bytes) => `try(decode(${bytes}))`);
+  return castText(x.sql, x.type);
+}
+
+/** Spark makes 2 of 2.7, and DuckDB 3. */
+function castToInteger(x: Operand, type: string, onError: OnError): string {
+  if (isText(x)) return fromText(x, (text) => parseInteger(text, type), type, withFractionAdvice(onError));
+  // A long list of constants is planned faster without the calls.
+  if (x.known.isConstant && /^-?\d+\.\d*$/.test(x.sql)) return plainCast(x.sql.split(".")[0] as string, type, onError);
+  if (isFloat(x.type) || isDecimal(x)) return plainCast(`trunc(${x})`, type, onError);
+  return plainCast(isTimestamp(x.type) ? `floor(${unixSeconds(x)})` : x.sql, type, onError);
+}
+
+function castToFractional(x: Operand, type: string, onError: OnError): string {
+  if (isText(x)) return fromText(x, (text) => parseFractional(text, type), type, onError);
+  if (isTimestamp(x.type)) return plainCast(unixSeconds(x), type, onError);
+  const [, precision, scale = "0"] = /^(?:dec|decimal|numeric) ?\( *(\d+) *(?:, *(\d+) *)?\)$/.exec(type) ?? [];
+  if (precision === undefined)
+    return plainCast(isDecimal(x) && exact(x).precision > DOUBLE_DIGITS ? asDouble(x) : x.sql, type, onError);
+  if (!isFloat(x.type)) return plainCast(x.sql, type, onError);
+  const digits = { precision: Number(precision), scale: Number(scale) };
+  return doubleAsDecimal(x.type.id === "FLOAT" ? asDouble(x) : x.sql, digits, onError === "null" ? "TRY_CAST" : "CAST");
+}
+
+function castToBoolean(x: Operand, type: string, onError: OnError): string {
   const parse = (text: string) => `TRY_CAST(trim(${text}, ' ' || chr(9) || chr(10) || chr(13)) AS BOOLEAN)`;
-  return isText(x) ? fromText(x, parse, type, onError) : cast(x.sql);
+  return isText(x) ? fromText(x, parse, type, onError) : plainCast(x.sql, type, onError);
 }
 
 function truncatedItems(sql: string, type: SqlType): string {

@@ -194,7 +194,7 @@ export async function stageParts(
 ): Promise<string | undefined> {
   const counted = countedQuery(spec, allParts);
   if (counted !== undefined) return counted;
-  const { connection, joinKeys, staged } = context;
+  const { connection, joinKeys } = context;
   const { layout } = spec;
   let directory: string | undefined;
   const scratchPath = (name: string) => join((directory ??= newScratchDirectory()), name);
@@ -203,34 +203,30 @@ export async function stageParts(
   const isDirectory = (alias: string) => spec.selected.some((item) => item.alias === alias && !item.isStored);
   const joinsDirectories = joinKeys.some(({ operand }) => isDirectory(operand.column));
   const parts = joinsDirectories ? await partsThatMayPass(spec, allParts, (await filter())!, connection) : allParts;
+  let scans = await stageScans(parts, { ...context, spec, filter, scratchPath });
+  if (scans.length === 0) return undefined;
 
-  // Consecutive files that are read in the same way share one scan.
-  let scans: Scan[] = [];
+  const extra = layout.format === "parquet" && layout.mergesSchemas ? [scratchPath("schema.parquet")] : [];
+  for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
+  // The queries tell which file is damaged, if one of the steps below fails.
+  setQueries(spec, scans, extra);
+  await checkReplacedColumns(spec, scans, connection);
+  if (layout.format === "parquet") scans = await checkedParquetScans(spec, layout, scans, extra, connection);
+  return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");
+}
+
+/** What all parts of a scan are staged with. */
+type ScanStaging = Omit<Staging, "file" | "isInPlace" | "rowLimit">;
+
+/** Stages parts until they have enough rows. Consecutive files that are read in the same way share one scan. */
+async function stageScans(parts: readonly SplitPart[], shared: ScanStaging): Promise<Scan[]> {
+  const { spec, staged } = shared;
+  const scans: Scan[] = [];
   let { rowLimit } = spec;
   for (const [index, part] of parts.entries()) {
     if (rowLimit !== undefined && rowLimit <= 0) break;
-    const isWhole =
-      layout.format === "parquet" ||
-      (part.length === part.file.size && rowLimit === undefined && layout.stream === undefined);
-    const inPlace = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
-    const file: StagedFile = {
-      localPath: inPlace ?? scratchPath(`${index}.${layout.format}`),
-      part: inDecodedText(part),
-    };
-    staged.push(file);
-    if (layout.format === "parquet" && layout.table === undefined && part.file.partitionValues?.length)
-      warnOfReplacedColumns(
-        part.file,
-        spec.stored.map(({ name }) => name),
-        true,
-      );
-    const own = {
-      file,
-      isInPlace: inPlace !== undefined,
-      scratchPath: (end: string) => scratchPath(`${index}.${end}`),
-    };
-    const staging = { ...context, ...own, spec, filter, rowLimit };
-    const reader = await (layout.format === "parquet" ? stageParquet(staging) : stageText(layout, staging));
+    const scratchPath = (suffix: string) => shared.scratchPath(`${index}.${suffix}`);
+    const { file, reader } = await stagePart(part, { ...shared, scratchPath }, rowLimit);
     if (reader.runs?.length === 0) {
       staged.pop();
       continue;
@@ -243,33 +239,57 @@ export async function stageParts(
     // The file is staged, but its query is known only when all are.
     file.query = "";
   }
-  if (scans.length === 0) return undefined;
+  return scans;
+}
 
-  const extra = layout.format === "parquet" && layout.mergesSchemas ? [scratchPath("schema.parquet")] : [];
-  for (const path of extra) await writeEmptyFile(spec.stored, path, connection);
-  const setQueries = () => {
-    for (const { reader, files } of scans) {
-      for (const file of files) {
-        file.query = scanQuery(spec, { reader, files: [file] }, extra);
-        file.scan = { spec, reader };
-      }
+/** DuckDB opens a local file in place if it can read all of it, or if it is Parquet. Any other part is copied. */
+async function stagePart(part: SplitPart, shared: ScanStaging, rowLimit: number | undefined) {
+  const { layout, stored } = shared.spec;
+  const isWhole =
+    layout.format === "parquet" ||
+    (part.length === part.file.size && rowLimit === undefined && layout.stream === undefined);
+  const inPlace = isWhole && !GLOB_CHARACTERS.test(part.file.path) ? localPathOf(part.file) : undefined;
+  const file: StagedFile = { localPath: inPlace ?? shared.scratchPath(layout.format), part: inDecodedText(part) };
+  shared.staged.push(file);
+  const staging = { ...shared, file, isInPlace: inPlace !== undefined, rowLimit };
+  if (layout.format !== "parquet") return { file, reader: await stageText(layout, staging) };
+  if (layout.table === undefined && part.file.partitionValues?.length)
+    warnOfReplacedColumns(
+      part.file,
+      stored.map(({ name }) => name),
+      true,
+    );
+  return { file, reader: await stageParquet(staging) };
+}
+
+function setQueries(spec: FileScanSpec, scans: readonly Scan[], extra: string[]): void {
+  for (const { reader, files } of scans) {
+    for (const file of files) {
+      file.query = scanQuery(spec, { reader, files: [file] }, extra);
+      file.scan = { spec, reader };
     }
-  };
-  // The queries tell which file is damaged, if one of the steps below fails.
-  setQueries();
-  await checkReplacedColumns(spec, scans, connection);
-  if (layout.format === "parquet") {
-    const mayHaveInt96 = spec.selected.some(({ column, isStored }) => isStored && containsInstant(column.type));
-    if ((spec.hasSeveralFiles || mayHaveInt96) && layout.table === undefined) {
-      scans = await splitByTypes(spec, scans, connection, layout.mergesSchemas === true);
-      setQueries();
-    }
-    const files = scans.flatMap((scan) => scan.files);
-    const used = spec.selected.filter(({ isUnused }) => isUnused !== true);
-    await rejectLegacyLists(files, used, connection, layout.table !== undefined);
-    await rejectLegacyDates(files, used, connection);
   }
-  return scans.map((scan) => scanQuery(spec, scan, extra)).join(" UNION ALL ");
+}
+
+/** Gives files with other types a scan of their own, and refuses the old forms of lists and dates that DuckDB would misread. */
+async function checkedParquetScans(
+  spec: FileScanSpec,
+  { table, mergesSchemas }: FileScanSpec["layout"] & { format: "parquet" },
+  staged: Scan[],
+  extra: string[],
+  connection: ScanContext["connection"],
+): Promise<Scan[]> {
+  let scans = staged;
+  const mayHaveInt96 = spec.selected.some(({ column, isStored }) => isStored && containsInstant(column.type));
+  if ((spec.hasSeveralFiles || mayHaveInt96) && table === undefined) {
+    scans = await splitByTypes(spec, scans, connection, mergesSchemas === true);
+    setQueries(spec, scans, extra);
+  }
+  const files = scans.flatMap((scan) => scan.files);
+  const used = spec.selected.filter(({ isUnused }) => isUnused !== true);
+  await rejectLegacyLists(files, used, connection, table !== undefined);
+  await rejectLegacyDates(files, used, connection);
+  return scans;
 }
 
 /** Cuts scans of Parquet wherever the types of the selected columns change from one file to the next. */

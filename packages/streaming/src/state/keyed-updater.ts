@@ -34,6 +34,7 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
   const logic = createLogic();
   const { clockMs, timeToLiveMs, hasNewTimeToLive } = expiry;
   const rowsOf = (state: unknown) => (state === ABSENT ? 0 : (logic.rowCount?.(state) ?? 1));
+  const isDue = (key: unknown, state: unknown) => state !== ABSENT && logic.isDue?.(key, state);
 
   function* visitKey(hash: number, key: unknown, old: Entry | undefined, input: unknown, changes: Changes) {
     const before = old === undefined ? ABSENT : old.value;
@@ -42,26 +43,27 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
     const oldExpiresAt = old === undefined || hasNewTimeToLive ? clockMs + timeToLiveMs : old.expiresAt;
     if (state !== ABSENT && oldExpiresAt < clockMs) {
       // A timeout that ran out while the query was down still fires.
-      if (logic.isDue?.(key, state)) yield* logic.update(key, state, ABSENT);
+      if (isDue(key, state)) yield* logic.update(key, state, ABSENT);
       state = ABSENT;
     }
-    const isUpdated = input !== ABSENT || (state !== ABSENT && logic.isDue?.(key, state));
+    const isUpdated = input !== ABSENT || isDue(key, state);
     if (isUpdated) state = yield* logic.update(key, state, input);
     else if (state !== ABSENT && logic.unchangedRow !== undefined) yield logic.unchangedRow(key, state);
     changes.addedRows += rowsOf(state);
 
     const expiresAt = input === ABSENT ? oldExpiresAt : clockMs + timeToLiveMs;
-    // An update may have modified an object in place.
+    // An update may have modified an object in place, as `state.count++` does.
     const mayBeModified = isUpdated && typeof state === "object" && (logic.isChangedBy?.(input) ?? true);
-    const isSame = Object.is(state, before) && !mayBeModified;
-    if (isSame && (state === ABSENT || expiresAt === old?.expiresAt)) return;
+    if (mayBeModified || !isStored(state, expiresAt, old)) changes.entries.push(entryOf(hash, key, state, expiresAt));
+  }
+
+  function entryOf(hash: number, key: unknown, state: unknown, expiresAt: number): Entry {
     const entry = createEntry(hash, key, state);
-    if (state !== ABSENT) {
-      entry.eventTimer = logic.eventTimer?.(key, state) ?? NEVER;
-      entry.clockTimer = logic.clockTimer?.(state) ?? NEVER;
-      entry.expiresAt = expiresAt;
-    }
-    changes.entries.push(entry);
+    if (state === ABSENT) return entry;
+    entry.eventTimer = logic.eventTimer?.(key, state) ?? NEVER;
+    entry.clockTimer = logic.clockTimer?.(state) ?? NEVER;
+    entry.expiresAt = expiresAt;
+    return entry;
   }
 
   function* visitKeys(hash: number, inputs: readonly KeyInput[], stored: Entry[], changes: Changes) {
@@ -85,4 +87,10 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
       return visitKeys(hash, inputs, stored, changes);
     },
   };
+}
+
+/** Whether the store already has this state with this expiry. */
+function isStored(state: unknown, expiresAt: number, old: Entry | undefined): boolean {
+  if (old === undefined) return state === ABSENT;
+  return Object.is(state, old.value) && (state === ABSENT || expiresAt === old.expiresAt);
 }

@@ -2,7 +2,7 @@
 
 import { formatBytes, formatDuration } from "@volley/driver/observe/units.js";
 import { idleSteps, withoutEmptyBatches } from "@volley/driver/ui/model/empty-batches.js";
-import type { Computation, Step } from "@volley/driver/ui/page-data.js";
+import type { Computation, Iteration } from "@volley/driver/ui/page-data.js";
 import { LineChart } from "./line-chart.js";
 
 interface Chart {
@@ -34,13 +34,13 @@ function formatDelay(ms: number): string {
   return `${ms < 0 ? "-" : ""}${days >= 2 ? `${Math.round(days)} d` : formatDuration(Math.abs(ms))}`;
 }
 
-export function metricOf(step: Step | undefined, name: string): number | undefined {
+export function metricOf(step: Iteration | undefined, name: string): number | undefined {
   return step !== undefined && Object.hasOwn(step.metrics, name) ? step.metrics[name] : undefined;
 }
 
 interface ProgressProps {
   readonly computation: Computation;
-  readonly steps: readonly Step[];
+  readonly steps: readonly Iteration[];
   readonly nowMs: number;
 }
 

@@ -1,7 +1,7 @@
 /** The pages of SQL queries, streaming queries, and the algorithms of the other libraries. */
 
 import { formatCount, formatDuration, formatTime } from "@volley/driver/observe/units.js";
-import type { Computation, ComputationDetails, Overview, Step } from "@volley/driver/ui/page-data.js";
+import type { Computation, ComputationDetails, Iteration, Overview } from "@volley/driver/ui/page-data.js";
 import { Details } from "../components/details.js";
 import { OperatorGraph, PlanGraph } from "../components/plan-graph.js";
 import { metricOf, ProgressCharts } from "../components/progress-charts.js";
@@ -184,9 +184,9 @@ function Course({
   );
 }
 
-function Batches({ steps }: { steps: readonly Step[] }) {
+function Batches({ steps }: { steps: readonly Iteration[] }) {
   const column = (title: string, name: string, format = formatMetric) =>
-    numeric<Step>(
+    numeric<Iteration>(
       title,
       (step) => metricOf(step, name) ?? Number.NaN,
       (value) => (Number.isNaN(value) ? "–" : format(value)),
@@ -194,7 +194,7 @@ function Batches({ steps }: { steps: readonly Step[] }) {
   return (
     <>
       <h2>Latest batches</h2>
-      <Table<Step>
+      <Table<Iteration>
         label="Batches"
         empty="No batch has finished."
         rows={steps.slice(-BATCHES_LISTED).reverse()}

@@ -195,35 +195,36 @@ export class StageAdvisor {
     return [...this.#slotsByExecutor.values()].reduce((sum, slots) => sum + slots, 0);
   }
 
-  /** Calls that wait need a higher `concurrency` rather than more slots, and concurrent stages may be using the others. */
-  #reviewRunning({
-    stageId,
-    taskId,
-    timeMs,
-    rowsDone,
-    share = 0,
-    slots = 1,
-    stalledMs,
-    isWaiting = false,
-  }: EventOf<"taskProgress">): void {
+  #reviewRunning(report: EventOf<"taskProgress">): void {
+    const { stageId, taskId, timeMs, share = 0, slots = 1, isWaiting = false } = report;
     const stage = this.#running.get(stageId);
     if (stage === undefined || stage.isReported || stage.lastingTasks * 2 > this.#slots) return;
-    const { site, taskIdToSlots } = stage;
+    const { site, taskIdToSlots, plan } = stage;
     stage.firstReportMs ??= timeMs;
     // A task that shares its rows can have all slots of its executor, however long they take to start.
     const usable = slots > 1 ? Math.max(...this.#slotsByExecutor.values()) : 1;
     taskIdToSlots.set(taskId, Math.max(usable, taskIdToSlots.get(taskId) ?? 1));
-    const isHelped = !isWaiting || stage.plan?.partitionAdvice?.helpsWaiting === true;
-    if (this.#running.size > 1 || !isHelped || PARTIAL_ACTION.test(site)) return;
-    const elapsedMs = timeMs - stalledMs - stage.firstReportMs;
+    // Calls that wait need a higher `concurrency` rather than more slots, and concurrent stages may be using the others.
+    const isHelped = !isWaiting || plan?.partitionAdvice?.helpsWaiting === true;
+    if (this.#running.size > 1 || !isHelped || PARTIAL_ACTION.test(site) || share > NEARLY_DONE) return;
     const used = [...taskIdToSlots.values()].reduce((sum, most) => sum + most - 1, stage.lastingTasks);
+    if (used * 2 <= this.#slots) this.#adviseIfSlow(stage, report, used);
+  }
+
+  /** For a running stage that uses at most half of the slots. */
+  #adviseIfSlow(
+    stage: StageTotals,
+    { stageId, timeMs, rowsDone, stalledMs }: EventOf<"taskProgress">,
+    used: number,
+  ): void {
+    const { site, firstReportMs = timeMs } = stage;
+    const { partitionAdvice, sharing = [] } = stage.plan ?? {};
+    const elapsedMs = timeMs - stalledMs - firstReportMs;
     // A task offers no row before its first has finished, which may have loaded a model.
     const hasSlowRows = rowsDone > 2 * used && (elapsedMs * used) / rowsDone >= SLOW_ROW_MS;
     const isFirstRowLong = rowsDone === 0 && stalledMs >= LONG_ROW_MS;
-    const { partitionAdvice, sharing = [] } = stage.plan ?? {};
     const afterFanOut = isFirstRowLong ? partitionAdvice?.afterFanOut : undefined;
-    const isSlow = afterFanOut !== undefined || (elapsedMs >= LONG_TASK_MS && hasSlowRows);
-    if (!isSlow || share > NEARLY_DONE || used * 2 > this.#slots) return;
+    if (afterFanOut === undefined && !(elapsedMs >= LONG_TASK_MS && hasSlowRows)) return;
     stage.isReported = true;
     // The rows that have finished may be elements of a few inputs, which more partitions of the source would not spread.
     const remedies = new Set([afterFanOut ?? partitionAdvice?.remedy, partitionAdvice?.afterFanOut]);

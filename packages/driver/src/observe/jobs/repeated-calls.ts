@@ -66,30 +66,44 @@ export class RepeatedCalls implements JobListener {
     };
     const nodeToKept = new Map([...leadsToCalls].map((node) => [node, this.#keptInputsOf(node)]));
     const tasks = leadsToCalls.has(root) ? [...new Set(partitions)].map((partition) => [root, partition] as const) : [];
-    for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
-      // The operators of one task share a partition that they both read.
-      const seen = new Set<string>();
-      const stack = [task];
-      for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
-        const [node, partition] = next;
-        if (!leadsToCalls.has(node) || seen.has(`${node.id} ${partition}`)) continue;
-        seen.add(`${node.id} ${partition}`);
-        if (isExchange(node)) {
-          const count = isFirstTime(node, 0) ? this.#metadata.numPartitions(node.inputs[0]!) : 0;
-          for (let index = 0; index < count; index++) {
-            if (!nodeToKept.get(node)?.has(index)) tasks.push([node.inputs[0]!, index]);
-          }
-          continue;
-        }
-        const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
-        // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
-        if (isPersisted && !isFirstTime(node, -1 - partition)) continue;
-        if (makesCalls(node) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
-        if (nodeToKept.get(node)?.has(partition)) continue;
-        for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
+    /** The first reader of a shuffle causes its map tasks. */
+    const addMapTasks = (exchange: RddNode): void => {
+      const input = exchange.inputs[0]!;
+      const count = isFirstTime(exchange, 0) ? this.#metadata.numPartitions(input) : 0;
+      for (let index = 0; index < count; index++) {
+        if (!nodeToKept.get(exchange)?.has(index)) tasks.push([input, index]);
       }
+    };
+    /** Records one partition, and returns whether its parents are computed for it. */
+    const compute = (node: RddNode, partition: number): boolean => {
+      const isPersisted = this.#metadata.storageLevel(node) !== StorageLevel.NONE;
+      // A cached partition is recorded under a negative number, because it may have been computed before it was persisted.
+      if (isPersisted && !isFirstTime(node, -1 - partition)) return false;
+      if (makesCalls(node) && !isFirstTime(node, partition)) this.#warnOfRepetition(node, action);
+      return nodeToKept.get(node)?.has(partition) !== true;
+    };
+    for (let task = tasks.pop(); task !== undefined; task = tasks.pop()) {
+      this.#walkTask(task, (node, partition) => {
+        if (!leadsToCalls.has(node)) return false;
+        if (!isExchange(node)) return compute(node, partition);
+        addMapTasks(node);
+        return false;
+      });
     }
     return added;
+  }
+
+  /** Visits each partition that a task reads once, because its operators share it. `visit` says whether to go on to its parents. */
+  #walkTask(last: readonly [RddNode, number], visit: (node: RddNode, partition: number) => boolean): void {
+    const seen = new Set<string>();
+    const stack = [last];
+    for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
+      const [node, partition] = next;
+      if (seen.has(`${node.id} ${partition}`)) continue;
+      seen.add(`${node.id} ${partition}`);
+      if (!visit(node, partition)) continue;
+      for (const parent of parentPartitionsOf(node, partition, this.#metadata)) stack.push(parent);
+    }
   }
 
   /** Returns the partitions of a node's input that an extra job has kept. */

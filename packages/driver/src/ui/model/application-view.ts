@@ -3,6 +3,7 @@
  * application. Its size is bounded however long the application runs.
  */
 
+import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 import { type CallNode, CallTree } from "@volley/engine/lib/call-tree.js";
 import { EVENT_LOG_VERSION } from "../../observe/event-log-version.js";
 import type { EventOf, VolleyEvent } from "../../observe/events.js";
@@ -55,7 +56,7 @@ export class ApplicationView {
   readonly #lanes = new Lanes();
   readonly #storage = new StorageView();
   readonly #executors = new Map<string, Executor>();
-  readonly #closures = new Map<string, Closure>();
+  readonly #closures = new BoundedMap<string, Closure>(RECENT_MAX);
   readonly #histories = new WeakMap<Executor, ExecutorHistory>();
   #executorCount = 0;
   readonly #computations = new ComputationsView();
@@ -340,7 +341,7 @@ function pushRecent<T>(items: T[], item: T): void {
   if (items.push(item) > RECENT_MAX) items.shift();
 }
 
-function setRecent<T>(items: Map<string, T>, key: string, item: T): void {
+function setRecent<T>(items: BoundedMap<string, T>, key: string, item: T): void {
   items.delete(key);
-  if (items.set(key, item).size > RECENT_MAX) items.delete(items.keys().next().value as string);
+  items.set(key, item);
 }

@@ -1,5 +1,5 @@
 import type { EventOf } from "../../observe/events.js";
-import type { Computation, ComputationDetails, Step } from "../page-data.js";
+import type { Computation, ComputationDetails, Iteration } from "../page-data.js";
 import { IDLE_AFTER_MS, withoutEmptyBatches } from "./empty-batches.js";
 
 /** This many finished computations are kept per library, so that a stream's queries do not displace a model's fit. */
@@ -11,7 +11,7 @@ const IMPLICIT_IDS = 900_000_000;
 
 interface Entry {
   readonly computation: Computation;
-  readonly details: { -readonly [K in keyof ComputationDetails]: ComputationDetails[K] } & { steps: Step[] };
+  readonly details: { -readonly [K in keyof ComputationDetails]: ComputationDetails[K] } & { steps: Iteration[] };
   /** Every `stride`-th step is kept, and the last one. */
   stride: number;
   /** When a stream last finished a batch with input, or else its start. */

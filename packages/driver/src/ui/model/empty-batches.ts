@@ -1,4 +1,4 @@
-import type { Step } from "../page-data.js";
+import type { Iteration } from "../page-data.js";
 
 /** A query that has had no input for this long is shown as idle. */
 export const IDLE_AFTER_MS = 10_000;
@@ -8,8 +8,8 @@ export const IDLE_AFTER_MS = 10_000;
  * every move of the watermark, is left out, and its time counts towards the input rate of the next batch. Only the last
  * batch of a query that has become idle is kept.
  */
-export function withoutEmptyBatches(steps: readonly Step[]): Step[] {
-  const kept: Step[] = [];
+export function withoutEmptyBatches(steps: readonly Iteration[]): Iteration[] {
+  const kept: Iteration[] = [];
   let skipped = 0;
   for (const [index, step] of steps.entries()) {
     const { numInputRows = 1, inputRowsPerSecond } = step.metrics;
@@ -27,7 +27,7 @@ export function withoutEmptyBatches(steps: readonly Step[]): Step[] {
 }
 
 /** Returns the points that continue the chart of an idle query's rates, at zero from its last batch until now. */
-export function idleSteps(steps: readonly Step[], nowMs: number): Step[] {
+export function idleSteps(steps: readonly Iteration[], nowMs: number): Iteration[] {
   const last = steps.at(-1);
   const metrics = { inputRowsPerSecond: 0, processedRowsPerSecond: 0 };
   return last === undefined ? [] : [last.timeMs, nowMs].map((timeMs) => ({ timeMs, metrics }));

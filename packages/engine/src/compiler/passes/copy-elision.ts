@@ -60,26 +60,37 @@ function usesAfterCopy(steps: readonly Step[], { output, outputUse }: Pipeline):
   // After a function with side effects, whatever is passed on must show its changes.
   add(output, isPure ? outputUse : ESCAPES);
   for (const step of steps.toReversed()) {
-    if (step.kind === "call") {
-      if (isPure && isUntouched(useOf(step.result))) continue;
-      for (const [at, argument] of step.args.entries()) add(argument, useOfArgument(step.callee, at));
-    } else if (step.kind === "let") {
-      add(step.value, useOf(step.result));
-    } else if (step.kind === "prune") {
-      add(step.row, useOf(step.result));
-    } else if (step.kind === "unpair") {
-      const elements = [useOf(step.key), useOf(step.value)];
-      if (!elements.every(isUntouched)) add(step.row, { kind: "array", elements });
-    } else if (step.kind === "custom") {
-      add(step.row, ESCAPES);
-    } else if (step.kind === "copy") {
-      // A later copy is not made if a function has added something that cannot be copied.
-      for (const part of step.parts) add(part.value, useOf(part.result));
-    } else if (step.kind === "unnest" && !(isPure && isUntouched(useOf(step.result)))) {
-      add(step.source, ESCAPES);
-    }
+    for (const [value, use] of inputUses(step, useOf, isPure)) add(value, use);
   }
   return useOf;
+}
+
+/** Returns how a step uses its inputs, given how its results are used. */
+function inputUses(step: Step, useOf: (result: Variable) => Use, isPure: boolean): [Expression, Use][] {
+  const isUnobserved = (result: Variable) => isPure && isUntouched(useOf(result));
+  switch (step.kind) {
+    case "call":
+      return isUnobserved(step.result)
+        ? []
+        : step.args.map((argument, at) => [argument, useOfArgument(step.callee, at)]);
+    case "let":
+      return [[step.value, useOf(step.result)]];
+    case "prune":
+      return [[step.row, useOf(step.result)]];
+    case "unpair": {
+      const elements = [useOf(step.key), useOf(step.value)];
+      return elements.every(isUntouched) ? [] : [[step.row, { kind: "array", elements }]];
+    }
+    case "custom":
+      return [[step.row, ESCAPES]];
+    case "copy":
+      // A later copy is not made if a function has added something that cannot be copied.
+      return step.parts.map((part) => [part.value, useOf(part.result)]);
+    case "unnest":
+      return isUnobserved(step.result) ? [] : [[step.source, ESCAPES]];
+    default:
+      return [];
+  }
 }
 
 function renamed(step: Step, rename: <E extends Expression>(value: E) => E): Step {

@@ -143,44 +143,18 @@ class Translator {
 
   /** Removes the tokens of one term from the start of `rest`. */
   #term(rest: Token[], previous: Term | undefined): Term {
-    const [token, next] = rest as [Token, Token | undefined];
+    const token = rest[0] as Token;
     const word = token.text.toLowerCase();
-    if (token.kind === "symbol") {
-      rest.shift();
-      const sql = SYMBOLS.has(word) ? word : REPLACED_SYMBOLS[word];
-      if (sql === undefined) throw unsupported(word === "->" ? "a lambda" : `the operator ${word}`);
-      return { sql, keyword: sql.toLowerCase() };
-    }
+    if (token.kind === "symbol") return symbolTerm(rest.shift() as Token);
     if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
     if (isReservedName(rest, previous === undefined ? "" : previous.keyword)) {
       rest[0] = { ...token, kind: "name" };
       return this.#operand(rest, previous);
     }
-    if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
-    if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
-    if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to")))
-      throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
-    if (
-      word === "div" &&
-      previous !== undefined &&
-      previous.keyword === undefined &&
-      !/^(,|from)?$/i.test(next?.text ?? "")
-    ) {
-      rest.shift();
-      return { sql: "//", keyword: word };
-    }
-    if (word === "pivot" && next?.kind === "(")
-      throw unsupported("PIVOT", 'Write df.groupBy("key").pivot("column", values).agg(…)');
-    if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
-    if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
-    if (
-      is(token, "rlike", "regexp") &&
-      previous !== undefined &&
-      /^(not)?$/.test(previous.keyword ?? "") &&
-      next?.kind !== "("
-    )
-      return this.#regexMatch(rest, previous);
-    if (!KEYWORDS.has(word) || (is(token, "rlike", "regexp") && next?.kind === "("))
+    refuseUnknownClause(rest);
+    const ofSpark = this.#sparkOnlyTerm(rest, previous);
+    if (ofSpark !== undefined) return ofSpark;
+    if (!KEYWORDS.has(word) || (is(token, "rlike", "regexp") && rest[1]?.kind === "("))
       return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
     if (word === "select") {
@@ -189,6 +163,24 @@ class Translator {
     }
     rest.shift();
     return { sql: token.text, keyword: word };
+  }
+
+  /** Like `#term`, for the words that DuckDB writes differently. Returns undefined for any other. */
+  #sparkOnlyTerm(rest: Token[], previous: Term | undefined): Term | undefined {
+    const [token, next] = rest as [Token, Token | undefined];
+    const word = token.text.toLowerCase();
+    if (word === "lateral" && is(next, "view")) return this.#lateralView(rest);
+    if (word === "left" && is(next, "semi", "anti")) return { sql: rest.splice(0, 2)[1]?.text ?? "", keyword: word };
+    if (previous === undefined) return undefined;
+    const followsOperand = previous.keyword === undefined;
+    // In `SELECT a div, b`, the word is an alias.
+    if (word === "div" && followsOperand && !/^(,|from)?$/i.test(next?.text ?? "")) {
+      rest.shift();
+      return { sql: "//", keyword: word };
+    }
+    const isMatch =
+      is(token, "rlike", "regexp") && (followsOperand || previous.keyword === "not") && next?.kind !== "(";
+    return isMatch ? this.#regexMatch(rest, previous) : undefined;
   }
 
   #operand(rest: Token[], previous: Term | undefined): Term {
@@ -231,31 +223,28 @@ class Translator {
 
   #primary(rest: Token[], previous: Term | undefined): Term {
     const token = rest.shift() as Token;
-    const [next, second, third] = rest;
+    const [next] = rest;
     if (token.kind === "(") return { sql: `(${this.#sequence(token.children)})` };
     if (token.kind === "[") throw unsupported("a list in square brackets");
     if (token.kind === "string") return { sql: stringLiteral(token.text) };
     if (token.kind === "number") return { sql: numberLiteral(token.text) };
     if (next?.kind === "(") {
-      const isNames = next.children.every((child) => child.kind === "word" || child.kind === "name" || is(child, ","));
-      const followsTable =
-        previous?.keyword === "as" ||
-        previous?.isTable === true ||
-        (previous?.keyword === undefined && previous?.sql.endsWith(")"));
-      const startsCommonTable =
-        is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with");
-      if (!isNames || !(followsTable || startsCommonTable)) return this.#call(token, rest);
+      if (!namesColumnsOfTable(rest, previous)) return this.#call(token, rest);
       rest.shift();
       return { sql: `${this.#name(token, true)}(${this.#sequence(next.children)})` };
     }
     if (token.kind === "value" || token.kind === "parameter") return { sql: this.#value(token) };
-    if (next?.kind === "string" && token.kind === "word") {
-      if (is(token, "x", "e")) throw unsupported(`a string with the prefix ${token.text}`);
-      if (is(token, "time") && /[a-z]/i.test(next.text)) throw unsupported("a TIME with letters, such as PM,");
-      if (/^(date|timestamp(_[ln]tz)?)$/i.test(token.text))
-        return { sql: this.#cast(this.#sequence(rest.splice(0, 1)), token.text, false) };
-    }
-    return { sql: this.#name(token, false) };
+    return { sql: this.#typedLiteral(token, rest) ?? this.#name(token, false) };
+  }
+
+  /** Translates a constant such as `DATE '2024-01-31'`, whose string starts `rest`. */
+  #typedLiteral(prefix: Token, rest: Token[]): string | undefined {
+    const [next] = rest;
+    if (next?.kind !== "string" || prefix.kind !== "word") return undefined;
+    if (is(prefix, "x", "e")) throw unsupported(`a string with the prefix ${prefix.text}`);
+    if (is(prefix, "time") && /[a-z]/i.test(next.text)) throw unsupported("a TIME with letters, such as PM,");
+    if (!/^(date|timestamp(_[ln]tz)?)$/i.test(prefix.text)) return undefined;
+    return this.#cast(this.#sequence(rest.splice(0, 1)), prefix.text, false);
   }
 
   #name({ kind, text }: Token, isQuoted: boolean): string {
@@ -333,31 +322,9 @@ class Translator {
       throw unsupported("input_file_name in a query", advice);
     }
     if (name === "struct" || name === "named_struct") return { sql: this.#struct(name, items), columnName };
-    if (name === "cast" || name === "try_cast") {
-      const as = children.map((child) => is(child, "as")).lastIndexOf(true);
-      if (as < 1) throw new VolleyError("SQL_PARSE", `${name} needs a value, AS and a type`);
-      const value = children.slice(0, as);
-      const type = sourceOf(children.slice(as + 1)).replaceAll(" ", "");
-      const sql = this.#cast(this.#argument(value), type, name === "try_cast");
-      return { sql, columnName: columnIn(value) ?? columnName };
-    }
+    if (name === "cast" || name === "try_cast") return this.#castCall(name, children, columnName);
 
-    const isDistinct = is(items[0]?.[0], "distinct");
-    if (isDistinct) items[0]?.shift();
-    const variant = isDistinct ? DISTINCT_VARIANTS.get(name) : undefined;
-    const { called, entry, operands } = this.#function(variant ?? name, items);
-    const addsDistinct = isDistinct && variant === undefined;
-    if (addsDistinct && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
-    if (entry.kind === "generator" && ++this.#generators > 1) throw unsupported("a second generator in one SELECT");
-    if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
-      throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
-    const hasClauses = is(rest[0], "over") || (is(rest[0], "filter") && rest[1]?.kind === "(");
-    if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
-    const clauses = this.#clauses(name, addsDistinct, rest);
-    // Spark computes the window after it has exploded the rows, and DuckDB before.
-    if (this.#hasWindow && this.#generators > 0) throw unsupported("a generator and a window function in one SELECT");
-    // The syntax tree has to show the aggregates, windows and generators, so they get no placeholder.
-    const sql = entry.kind === undefined ? typed(called, ...operands) : entry.write(operands, clauses);
+    const { sql, entry, operands } = this.#callOfEntry(name, items, rest);
     if (entry.position !== undefined) {
       const position = entry.position(typed("repeated_list", ...operands));
       return { sql: `${position} AS pos, ${sql}`, columnName: "col", hasPosition: true };
@@ -366,6 +333,38 @@ class Translator {
     // DuckDB names a column after its SQL, which is of no use if that is generated.
     const isGenerated = name !== written || entry.constant !== undefined || /\b(CASE|lambda|list)\b/.test(sql);
     return { sql, columnName: isGenerated ? columnName : undefined };
+  }
+
+  #castCall(name: string, children: readonly Token[], columnName: string): Term {
+    const as = children.findLastIndex((child) => is(child, "as"));
+    if (as < 1) throw new VolleyError("SQL_PARSE", `${name} needs a value, AS and a type`);
+    const value = children.slice(0, as);
+    const type = sourceOf(children.slice(as + 1)).replaceAll(" ", "");
+    const sql = this.#cast(this.#argument(value), type, name === "try_cast");
+    return { sql, columnName: columnIn(value) ?? columnName };
+  }
+
+  /** Translates a call of an entry in the table of functions, and removes its clauses from the start of `rest`. */
+  #callOfEntry(name: string, items: Token[][], rest: Token[]) {
+    const isDistinct = is(items[0]?.[0], "distinct");
+    if (isDistinct) items[0]?.shift();
+    const variant = isDistinct ? DISTINCT_VARIANTS.get(name) : undefined;
+    const { called, entry, operands } = this.#function(variant ?? name, items);
+    const addsDistinct = isDistinct && variant === undefined;
+    if (addsDistinct && entry.kind !== "aggregate") throw unsupported(`DISTINCT in ${name}`);
+    if (entry.kind === "generator") this.#countGenerator();
+    refuseClauses(name, entry, rest);
+    const clauses = this.#clauses(name, addsDistinct, rest);
+    // Spark computes the window after it has exploded the rows, and DuckDB before.
+    if (this.#hasWindow && this.#generators > 0) throw unsupported("a generator and a window function in one SELECT");
+    // The syntax tree has to show the aggregates, windows and generators, so they get no placeholder.
+    const sql = entry.kind === undefined ? typed(called, ...operands) : entry.write(operands, clauses);
+    return { sql, entry, operands };
+  }
+
+  #countGenerator(): void {
+    this.#generators++;
+    if (this.#generators > 1) throw unsupported("a second generator in one SELECT");
   }
 
   /** Removes WITHIN GROUP, FILTER and OVER from the start of `rest`. */
@@ -602,4 +601,41 @@ function refusePositionsInFrom(terms: readonly Term[]): void {
     if (isInFrom && hasPosition)
       throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot be a table in FROM. Call it in the select list");
   }
+}
+
+function symbolTerm({ text }: Token): Term {
+  const symbol = text.toLowerCase();
+  const sql = SYMBOLS.has(symbol) ? symbol : REPLACED_SYMBOLS[symbol];
+  if (sql === undefined) throw unsupported(symbol === "->" ? "a lambda" : `the operator ${symbol}`);
+  return { sql, keyword: sql.toLowerCase() };
+}
+
+/** Refuses the clauses that DuckDB lacks or reads in another way, such as `CLUSTER BY`, if one starts `rest`. */
+function refuseUnknownClause(rest: readonly Token[]): void {
+  const [token, next] = rest as [Token, Token | undefined];
+  const word = token.text.toLowerCase();
+  if (is(next, "by") && !is(token, "group", "order", "partition")) throw unsupported(`${word.toUpperCase()} BY`);
+  if (word === "with" && is(next, "rollup", "cube")) throw unsupported(`WITH ${next?.text.toUpperCase()}`);
+  if ((word === "distinct" && is(next, "on")) || (is(token, "year", "day", "hour", "minute") && is(next, "to")))
+    throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+  if (word === "pivot" && next?.kind === "(")
+    throw unsupported("PIVOT", 'Write df.groupBy("key").pivot("column", values).agg(…)');
+}
+
+/** Refuses the clauses at the start of `rest` that cannot follow a call of this entry. */
+function refuseClauses(name: string, entry: SparkFunction, rest: readonly Token[]): void {
+  if (is(rest[0], "ignore", "respect") && is(rest[1], "nulls"))
+    throw unsupported(sourceOf(rest.slice(0, 2)).toUpperCase());
+  const hasClauses = is(rest[0], "over") || (is(rest[0], "filter") && rest[1]?.kind === "(");
+  if (hasClauses && entry.kind === undefined) throw unsupported(`FILTER or OVER after ${name}`);
+}
+
+/** Whether the brackets that start `rest` are those of `FROM t AS u(a, b)` or `WITH u(a, b) AS (…)`, and not those of a call. */
+function namesColumnsOfTable([brackets, second, third]: readonly Token[], previous: Term | undefined): boolean {
+  const isName = (child: Token) => child.kind === "word" || child.kind === "name" || is(child, ",");
+  if (brackets?.children.every(isName) !== true) return false;
+  if (is(second, "as") && third?.kind === "(" && is(third.children[0], "select", "values", "with")) return true;
+  if (previous === undefined) return false;
+  const { keyword, isTable, sql } = previous;
+  return keyword === "as" || isTable === true || (keyword === undefined && sql.endsWith(")"));
 }
