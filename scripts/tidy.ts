@@ -7,7 +7,7 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSync } from "vite";
 import { listRepositoryFiles } from "./repository-files.ts";
-import { LIBRARIES, ROOT } from "./workspace.mjs";
+import { LIBRARIES, ROOT, readJson } from "./workspace.mjs";
 
 /**
  * The top-level directories of a package, lowest layer first. A directory may import only from those before it. Files
@@ -63,6 +63,7 @@ const RUNTIME_PACKAGES_MAX = 116;
 /** Returns the findings in one file. `path` is relative to the root. */
 export function checkFile(path: string, text: string): string[] {
   if (path === "package-lock.json") return checkLock(text);
+  if (path.endsWith(".test.ts")) return checkTypeTest(path, text);
   if (HAS_TEST_DATA.test(path)) return [];
   const findings = FORBIDDEN_TEXT.flatMap(([pattern, what]) => matchingLines(path, text, pattern, what));
   if (!/^packages\/(?!testkit)[^/]+\/src\/.*\.ts$/.test(path)) return findings;
@@ -78,6 +79,13 @@ export function checkFile(path: string, text: string): string[] {
     findings.push(...matchingLines(path, code, CLOCKS, "a clock or randomness in pure code"));
   if (!MAY_WAIT.test(path)) findings.push(...matchingLines(path, code, PROMISES, "a promise in pure code"));
   return findings;
+}
+
+/** Only the tests that test/tsconfig.json lists are type-checked. In any other, an assertion about a type could never fail. */
+function checkTypeTest(path: string, text: string): string[] {
+  if (!/\bexpectTypeOf[(<]|^\s*\/\/ @ts-expect-error/m.test(text)) return [];
+  const isListed = readJson("test/tsconfig.json").include.includes(posix.relative("test", path));
+  return isListed ? [] : [`${path}: it asserts a type, so list it in test/tsconfig.json`];
 }
 
 function matchingLines(path: string, text: string, pattern: RegExp, what: string): string[] {

@@ -34,6 +34,7 @@ it.each([
   [PURE, "const t = new Date();"],
   [PURE, "export async function f() {}"],
   [PURE, "const p = Promise.resolve(1);"],
+  ["test/sql/a.test.ts", "// @ts-expect-error: no such column"],
   ["scripts/a.ts", "// TODO: later"],
   ["scripts/a.ts", "try {\n  f();\n} catch {}"],
   ["docs/a.md", "see /home/someone/x"],

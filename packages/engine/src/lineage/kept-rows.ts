@@ -7,7 +7,11 @@
 export interface KeptRows {
   /** Names the blocks. No RDD has this id. */
   readonly rddId: number;
-  /** Names the random numbers that both jobs draw, unless the consumer already makes them the same. */
+  /**
+   * Seeds `Math.random` wherever these rows are computed. In `map(() => Math.random()).sortBy((x) => x)`, the job that sorts must
+   * see the numbers that the extra job has sampled, even if they were not kept. It is undefined for a consumer such as
+   * `zipWithIndex`, which seeds its input itself.
+   */
   readonly randomStream: number | undefined;
   /** Whether the user's code receives the rows, and so could tell some of them from their copies. */
   readonly isObserved: boolean;
