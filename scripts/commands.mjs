@@ -29,7 +29,7 @@ export const COMMANDS = {
   },
   docs: {
     pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),
-    api: command("the list of methods", "run-source scripts/api-reference/generate.ts"),
+    api: command("the tables of methods and options", "run-source scripts/api-reference/generate.ts"),
     reports: command("the reports of the public API", "run-source scripts/api-reference/reports.ts --write"),
     site: command("the documentation site", "run-source scripts/site/build.ts"),
   },

@@ -7,6 +7,7 @@ import {
   OptionDefaults,
   type ProjectReflection,
   ReflectionKind,
+  type SomeType,
 } from "typedoc";
 import { load as markdownPlugin } from "typedoc-plugin-markdown";
 import { PUBLIC_LIBRARIES, ROOT } from "../workspace.mjs";
@@ -24,6 +25,10 @@ export interface ApiItem {
   readonly examples: readonly string[];
   /** The text of the `@see` tags. */
   readonly see: readonly string[];
+  /** The strings that the type of a property names, such as `error` and `keep`. */
+  readonly choices: readonly string[];
+  /** For a function, the name of the type of its first parameter, such as `KMeansParams`. */
+  readonly parameterType: string | undefined;
 }
 
 /** Converts the sources of the public entry points. This takes a few seconds. */
@@ -66,17 +71,32 @@ function kindOf(member: DeclarationReflection): ApiItem["kind"] {
 }
 
 function toItem(name: string, kind: ApiItem["kind"], declaration: DeclarationReflection): Omit<ApiItem, "module"> {
-  const comments = [declaration, ...declaration.getAllSignatures()].flatMap(({ comment }) => comment ?? []);
+  const signatures = declaration.getAllSignatures();
+  // TypeDoc gives the comment at the top of an entry point to the function of its first `export`, besides that function's own.
+  const isFunction = declaration.kindOf(ReflectionKind.Function);
+  const comments = (isFunction ? signatures : [declaration, ...signatures]).flatMap(({ comment }) => comment ?? []);
   // Overloads without a comment of their own repeat the comment of the implementation, so duplicates are dropped.
   const tags = (tag: `@${string}`): string[] => [
     ...new Set(comments.flatMap((comment) => comment.getTags(tag)).map((t) => Comment.combineDisplayParts(t.content))),
   ];
+  const parameter = declaration.signatures?.[0]?.parameters?.[0]?.type;
   return {
     name,
     kind,
     isStatic: declaration.flags.isStatic,
-    summary: comments.map((comment) => Comment.combineDisplayParts(comment.summary)).join("\n"),
+    summary: [...new Set(comments.map((comment) => Comment.combineDisplayParts(comment.summary)))].join("\n\n"),
     examples: tags("@example").map((text) => /```\w*\n([\s\S]*?)\n```/.exec(text)?.[1] ?? text),
     see: tags("@see"),
+    choices: choicesOf(declaration.type),
+    parameterType: parameter?.type === "reference" ? parameter.name : undefined,
   };
+}
+
+function choicesOf(type: SomeType | undefined): string[] {
+  if (type?.type === "literal") return typeof type.value === "string" && type.value !== "" ? [type.value] : [];
+  if (type?.type === "union") return type.types.flatMap(choicesOf);
+  if (type?.type !== "reference") return [];
+  const target = type.reflection;
+  // The `type` of a type parameter is its constraint.
+  return target?.isDeclaration() || target?.isTypeParameter() ? choicesOf(target.type) : [];
 }

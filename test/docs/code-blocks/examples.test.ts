@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
 import { METHODS_PAGE, methodsPage } from "../../../scripts/api-reference/methods-page.ts";
 import { apiItems } from "../../../scripts/api-reference/model.ts";
+import { referencePages } from "../../../scripts/api-reference/reference-pages.ts";
 import { ROOT } from "../../../scripts/workspace.mjs";
 import { CONSENSUS_NAMES, inConsensusWorld } from "./consensus-world.ts";
 import { docExamples, exampleModule } from "./example-module.ts";
@@ -45,8 +46,20 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it(`${METHODS_PAGE} is up to date (npm run docs regenerates it)`, () => {
-  expect(readFileSync(join(ROOT, METHODS_PAGE), "utf8")).toBe(methodsPage(items));
+for (const [path, text] of referencePages(items).set(METHODS_PAGE, methodsPage(items))) {
+  it(`${path} is up to date (npm run docs regenerates it)`, () => {
+    expect(readFileSync(join(ROOT, path), "utf8")).toBe(text);
+  });
+}
+
+it("the reference pages describe every option of SQL, streaming and machine learning", () => {
+  const oneLine = (text: string) => text.trim().replaceAll(/\s+/g, " ");
+  const pages = [...referencePages(items).values()].join().replaceAll("<br>", " ").replaceAll("\\|", "|");
+  const options = items.filter(
+    ({ module, name }) => /^volley\/(sql|streaming|ml)$/.test(module) && /(Options|Params)\./.test(name),
+  );
+  expect(options.length).toBeGreaterThan(300);
+  expect(options.filter(({ summary }) => !pages.includes(oneLine(summary))).map(({ name }) => name)).toEqual([]);
 });
 
 for (const { name, stated } of examples) {
