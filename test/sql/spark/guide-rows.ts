@@ -1,12 +1,14 @@
-/** The rows about DataFrames in docs/guide/from-spark.md, as programs for both engines. */
+/** The rows about DataFrames in docs/guide/from-spark.md and spark-differences.md, as programs for both engines. */
 
 import { readFileSync } from "node:fs";
 
-const PAGE = readFileSync(new URL("../../../docs/guide/from-spark.md", import.meta.url), "utf8");
+const PAGES = ["from-spark", "spark-differences"]
+  .map((name) => readFileSync(new URL(`../../../docs/guide/${name}.md`, import.meta.url), "utf8"))
+  .join("\n");
 
 /** Returns the cells of the first table under a heading. */
 export function tableUnder(heading: string): string[][] {
-  const [table = ""] = /^(\|.*\n)+/m.exec(PAGE.slice(PAGE.indexOf(`### ${heading}\n`))) ?? [];
+  const [table = ""] = /^(\|.*\n)+/m.exec(PAGES.slice(PAGES.indexOf(`## ${heading}\n`))) ?? [];
   return table
     .trim()
     .split("\n")
@@ -20,9 +22,10 @@ export function tableUnder(heading: string): string[][] {
 }
 
 /** The code of both cells of each row. It runs as it is written, with the DataFrames `df`, `other` and `names`. */
-export const CALLS = tableUnder("DataFrames").map(
-  (cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string],
-);
+export const CALLS = [
+  ...tableUnder("DataFrames"),
+  ...tableUnder("Calls that stay the same").map(([call = ""]) => [call, call]),
+].map((cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string]);
 
 /** For the rows about sessions and files, by their first cell, programs with the same answer. test/data/delta has those of tables. */
 export const SESSION_CALLS: Record<string, [python: string, code: string]> = {

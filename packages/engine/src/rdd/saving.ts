@@ -26,7 +26,7 @@ export abstract class Saving extends RddBase {
    * Writes each partition, including empty ones, as a text file in the directory `path` (part-00000, ...), with one row
    * per line. Strings are written as is; numbers, booleans and bigints are converted with `String`; Dates become ISO
    * strings; arrays and objects become JSON. Sets, Maps (as `[key, value]` pairs) and typed arrays become JSON arrays.
-   * See docs/guide/files.md for all conversions, and docs/guide/storage.md for `s3://` URLs and save modes.
+   * See docs/guide/files.md for all conversions, and docs/guide/saving.md for save modes.
    *
    * @example await counts.saveAsTextFile("out/strings", { compression: "gzip" })
    * @throws OUTPUT_EXISTS when the directory exists and `mode` is "errorIfExists", the default

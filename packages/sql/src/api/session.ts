@@ -188,7 +188,7 @@ export class SqlSession {
   }
 
   /**
-   * Like `sql`, for a query in a subset of Spark's SQL, with Spark's meaning. docs/libraries/spark-functions.md lists
+   * Like `sql`, for a query in a subset of Spark's SQL, with Spark's meaning. docs/libraries/spark-sql.md lists
    * the subset. Register user-defined functions first. It also takes SHOW TABLES, SHOW DATABASES, DESCRIBE and DESCRIBE HISTORY.
    *
    * @throws SQL_UNSUPPORTED, with the name of the construct, for anything outside the subset
