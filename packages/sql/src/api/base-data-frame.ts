@@ -327,7 +327,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     return this.derive("unnest", (input, builder) => frames.unnest(input, name, builder), null);
   }
 
-  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. Warns of numeric columns that cannot. */
+  /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. A null in a numeric column that cannot is `DEFAULT_IGNORED`. */
   fillna(value: FillValue, options?: SubsetOptions<ColumnName<T & Q>>): FrameOf<Kind, T, Q>;
   /**
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
