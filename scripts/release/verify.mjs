@@ -1,7 +1,8 @@
 /**
  * `npm run release verify [-- suite ...]`: runs every check of a release on the current commit, and records each result
  * with its commit, its Node and its seeds. Another call continues with the suites that have not passed. A result also
- * counts for a commit that differs from its own only in documents, which then get a check of their own.
+ * counts for a commit that differs from its own only in the tests of other suites, or in documents, which then get a check
+ * of their own.
  *
  * - `--record=file`: the record, which several checkouts can share. Default: `dist/verified.json`
  * - `--not-run=suite=reason`: records that this machine cannot run a suite
@@ -12,6 +13,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { dirname, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../workspace.mjs";
+import { changesSince, keepsResult } from "./changes.mjs";
 import { findNode, runInFreshClone } from "./fresh-clone.mjs";
 import { SIZE_VARIABLES, SUITES } from "./suites.mjs";
 
@@ -21,6 +23,7 @@ const { values, positionals } = parseArgs({
 });
 const commit = output("git", "rev-parse", "HEAD");
 const path = resolve(ROOT, values.record ?? "dist/verified.json");
+const changesByCommit = new Map();
 
 function output(command, ...args) {
   return execFileSync(command, args, { cwd: ROOT, encoding: "utf8" }).trim();
@@ -48,22 +51,19 @@ function readRecord() {
   return existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : [];
 }
 
-/** Whether only documents differ between the current commit and another one, which this checkout may not have. */
-function hasSameCodeAs(other) {
-  const documents = [":!*.md", ":!docs/*.png", ":!docs/*.svg"];
-  const args = ["diff", "--quiet", other, commit, "--", ...documents];
-  return spawnSync("git", args, { cwd: ROOT, stdio: "ignore" }).status === 0;
+function changesAfter(run) {
+  if (!changesByCommit.has(run.commit)) changesByCommit.set(run.commit, changesSince(run.commit));
+  return changesByCommit.get(run.commit);
 }
 
-function runsOf({ name, checksDocuments = false }) {
-  const counts = (run) => run.commit === commit || (!checksDocuments && hasSameCodeAs(run.commit));
-  return readRecord().filter((run) => run.suite === name && counts(run));
+function runsOf(suite) {
+  return readRecord().filter((run) => run.suite === suite.name && keepsResult(suite, changesAfter(run)));
 }
 
 /** The documents need their own check only if another suite's result is that of other documents. */
 function isNeeded(suite) {
   if (!suite.checksDocuments) return true;
-  return SUITES.some((other) => (runsOf(other).at(-1)?.commit ?? commit) !== commit);
+  return SUITES.flatMap((other) => runsOf(other).slice(-1)).some((run) => changesAfter(run).hasDocuments);
 }
 
 function isOpen(suite) {

@@ -1,8 +1,11 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { ROOT } from "../workspace.mjs";
+import { SUITES } from "./suites.mjs";
 
 /** Creates a repository whose suites are these shell commands. Its record is in the parent directory. */
 function repositoryWith(commands: Record<string, string | object>) {
@@ -12,7 +15,7 @@ function repositoryWith(commands: Record<string, string | object>) {
   const suites = Object.entries(commands).map(([name, command]) =>
     typeof command === "string" ? { name, command } : { name, ...command },
   );
-  for (const file of ["verify.mjs", "fresh-clone.mjs"])
+  for (const file of ["verify.mjs", "changes.mjs", "fresh-clone.mjs"])
     cpSync(new URL(file, import.meta.url), join(cwd, "release", file));
   writeFileSync(join(cwd, "workspace.mjs"), "export const ROOT = process.cwd();");
   writeFileSync(
@@ -21,8 +24,11 @@ function repositoryWith(commands: Record<string, string | object>) {
   );
   const env = { PATH: process.env["PATH"] };
   const git = (...args: string[]) => execFileSync("git", args, { cwd, env, encoding: "utf8", stdio: "pipe" }).trim();
-  function commit(file: string) {
-    appendFileSync(join(cwd, file), "A change");
+  /** Appends the text to the file, or removes the file if the text is null. */
+  function commit(file: string, text: string | null = "A change") {
+    mkdirSync(dirname(join(cwd, file)), { recursive: true });
+    if (text === null) rmSync(join(cwd, file));
+    else appendFileSync(join(cwd, file), text);
     git("add", ".");
     git("-c", "user.name=Test", "-c", "user.email=test@example.invalid", "commit", "-m", "A change");
   }
@@ -69,6 +75,74 @@ it("checks only the documents after a commit that changes nothing else", () => {
   }
   commit("code.ts");
   expect(verify()).toMatchObject({ status: 0, started: ["a"] });
+});
+
+it("repeats only the suites of a changed test, and of the tests that import it", () => {
+  const { commit, verify } = repositoryWith({
+    all: "true",
+    fast: { command: "true", notTests: [".long."] },
+    a: { command: "true", tests: ["test/a"] },
+    b: { command: "true", tests: ["test/b"] },
+    script: { command: "true", tests: [] },
+    documents: { command: "true", checksDocuments: true },
+  });
+  commit("test/b.long.test.ts", 'import("./between.test.ts");');
+  commit("test/between.test.ts", 'import("./shared.test.ts");');
+  expect(verify().status).toBe(0);
+  commit("test/a.long.test.ts");
+  expect(verify()).toMatchObject({ status: 0, started: ["all", "a"] });
+  commit("test/shared.test.ts");
+  expect(verify()).toMatchObject({ status: 0, started: ["all", "fast", "b"] });
+});
+
+it("repeats every suite after a change to a package, a script or a kit", () => {
+  const { commit, verify } = repositoryWith({ a: { command: "true", tests: [] } });
+  commit("test/kit/imports.ts", 'import("../imported.test.ts");');
+  expect(verify().status).toBe(0);
+  const files = ["packages/a/src/a.ts", "packages/a/src/a.test.ts", "scripts/a.mjs", "test/kit/a.ts"];
+  for (const file of [...files, "test/imported.test.ts"]) {
+    commit(file);
+    expect(verify().started, file).toEqual(["a"]);
+  }
+});
+
+it("repeats every shard after a long test is added or removed", () => {
+  const { commit, verify } = repositoryWith({
+    shard: { command: "true", tests: ["test/own"], isShard: true },
+    script: { command: "true", tests: [] },
+  });
+  expect(verify().status).toBe(0);
+  const startedAfter = (text: string | null) => {
+    commit("test/other.long.test.ts", text);
+    return verify().started;
+  };
+  expect([startedAfter("Added"), startedAfter("Changed")]).toEqual([["shard"], []]);
+  commit("test/second.long.test.ts");
+  expect(verify().started).toEqual(["shard"]);
+  expect(startedAfter(null)).toEqual(["shard"]);
+});
+
+it("does not count the result of a commit that the checkout lacks", () => {
+  const { verify } = repositoryWith({
+    a: { command: "true", tests: [] },
+    forge: `sed -i 's/"commit": "......./"commit": "0000000/' ../record.json`,
+  });
+  expect(verify().stdout).toMatch(/^open +a$/m);
+});
+
+it("knows the files of each shard of the long tests", () => {
+  const args = ["node_modules/vitest/vitest.mjs", "list", "--filesOnly", "--json", "--project=long-*"];
+  const listed: { file: string }[] = JSON.parse(execFileSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" }));
+  // Vitest sorts by this hash, and gives each shard the next files.
+  const hashOf = (path: string) => createHash("sha1").update(`/${path}`).digest("hex");
+  const files = listed.map(({ file }) => relative(ROOT, file)).sort((a, b) => (hashOf(a) < hashOf(b) ? -1 : 1));
+  const shards = SUITES.filter(({ isShard }) => isShard);
+  expect(shards.some(({ tests }) => tests !== undefined)).toBe(true);
+  for (const [index, { tests }] of shards.entries()) {
+    const own = files.splice(0, Math.ceil(files.length / (shards.length - index)));
+    if (tests !== undefined) expect(tests).toEqual(own);
+    if (own.includes("test/package/peer-versions.long.test.ts")) expect(tests).toBeUndefined();
+  }
 });
 
 it("records the seeds that ran", () => {
