@@ -64,6 +64,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   50: "1a65f77fa4f2bf16",
   51: "7a1ec4157353a205",
   52: "00fbf4c39bff9928",
+  53: "c746242a6be7c8cc",
 };
 
 /**
