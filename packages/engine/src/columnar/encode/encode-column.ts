@@ -3,6 +3,7 @@
 import { INT32_MAX } from "../../lib/math/int32.js";
 import type { ColumnType, VectorType } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
+import { insidePath } from "../values/error-paths.js";
 import { ValueEncoder } from "../values/value-encoder.js";
 import { BatchTooLarge } from "./batch-too-large.js";
 import type { ColumnPlan } from "./column-plan.js";
@@ -37,11 +38,22 @@ function encode(plan: ColumnPlan, type: ColumnType, out: EncodedColumns, classes
   out.buffers.push(validity(plan));
   switch (type.kind) {
     case "struct":
-      for (const [index, child] of plan.children.entries()) encode(child, type.fields[index]!.type, out, classes);
+      for (const [index, child] of plan.children.entries()) {
+        const field = type.fields[index]!;
+        try {
+          encode(child, field.type, out, classes);
+        } catch (error) {
+          throw insidePath(type.form === "tuple" ? `[${index}]` : `.${field.name}`, error);
+        }
+      }
       return;
     case "list":
       out.buffers.push(plan.offsets as Int32Array);
-      return encode(plan.children[0]!, type.item, out, classes);
+      try {
+        return encode(plan.children[0]!, type.item, out, classes);
+      } catch (error) {
+        throw insidePath("[…]", error);
+      }
     case "vector":
       return encodeVector(plan, type, out);
     case "utf8":

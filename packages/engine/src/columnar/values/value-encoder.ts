@@ -20,6 +20,7 @@ import type { ClassRegistry } from "../types.js";
 import { ByteSink } from "./byte-sink.js";
 import { copyTransferable, isClientError } from "./client-errors.js";
 import { hasHoles, isForeignBuiltin, isInt32, isLeaf, isNumbers, unbox, zigzag } from "./encoded-kinds.js";
+import { insidePath } from "./error-paths.js";
 import { describeFunction, notTransferable, rowClassOf, subclassIdOf } from "./row-classes.js";
 import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
 
@@ -444,15 +445,10 @@ export class ValueEncoder {
 
   /** Adds the offending value's path within the row to a ROW_NOT_TRANSFERABLE error. */
   #withPath(error: unknown): unknown {
-    if (!VolleyError.is(error, "ROW_NOT_TRANSFERABLE")) return error;
     const path = this.#stack
       .filter(({ at }) => at !== EXTRA_PENDING)
-      .map(({ names, at }) => (names === undefined ? `[${at - 1}]` : `.${names[at - 1] ?? "?"}`))
-      .join("");
-    if (path === "") return error;
-    return new VolleyError("ROW_NOT_TRANSFERABLE", `${error.message} (at row${shorten(path)})`, {
-      details: { ...error.details, path: shorten(path) },
-    });
+      .map(({ names, at }) => (names === undefined ? `[${at - 1}]` : `.${names[at - 1] ?? "?"}`));
+    return insidePath(path.join(""), error);
   }
 }
 
@@ -466,8 +462,4 @@ function enumerability(owner: object, name: string): number {
   if (property.enumerable === true) return 1;
   if ("value" in property || owner instanceof Error) return 0;
   throw notTransferable(`an object with the non-enumerable accessor ${name}`, "define it on a class instead");
-}
-
-function shorten(path: string): string {
-  return path.length <= 200 ? path : `${path.slice(0, 100)}…${path.slice(-100)}`;
 }
