@@ -29,6 +29,7 @@ export function createParsers(
   arrayTypes: readonly ArrayType[],
   requested = UNKNOWN_TYPE,
   column?: string,
+  keepsDigits = false,
 ): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
@@ -53,7 +54,8 @@ export function createParsers(
   ]);
   for (const oid of [INT2, INT4, OID, FLOAT4, FLOAT8]) parsers.set(oid, Number);
   parsers.set(DATE, timeParser("date", requested));
-  for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timeParser("timestamp_us", requested, column));
+  const timestamp = keepsDigits ? exactTimestampParser() : timeParser("timestamp_us", requested, column);
+  for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timestamp);
   for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, parseJson);
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
   for (const { array, element } of arrayTypes) {
@@ -63,6 +65,13 @@ export function createParsers(
     parsers.set(array, (text) => parseItem(splitArray(text)));
   }
   return parsers;
+}
+
+/** Returns a Date, or text if the timestamp has digits below a millisecond. PostgreSQL writes no zeros at the end of a fraction. */
+function exactTimestampParser(): Parser {
+  const asDate = timeParser("timestamp_us", UNKNOWN_TYPE);
+  const asText = timeParser("timestamp_us", { kind: "string" });
+  return (text) => (/\.\d{4}/.test(text) ? asText(text) : asDate(text));
 }
 
 /** The session's time zone is UTC. */

@@ -3,7 +3,7 @@
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { createSourceAsync, declareFacts, type Planner, postEvent, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
-import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
+import { declareExactRows, declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { typeOfColumn } from "./column-types.js";
 import { Connection, quoteName } from "./connection.js";
@@ -50,6 +50,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
 
   const loaded = loadScope.getStore();
   let fields: Field[] = [];
+  let planned: ReadSplit[] = [];
   // The RDD's lineage refers to this function for as long as the RDD can be computed.
   const splits = (): Promise<ReadSplit[]> =>
     inTurn(context, async () => {
@@ -61,7 +62,7 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
         const sqlTypeOf = (name: string) => table.columns.find((column) => column.name === name)!.type;
         fields = selectedColumns(table, settings).map((name) => ({ name, type: typeOfColumn(sqlTypeOf(name)) }));
         if (partitionColumn !== undefined) snapshot = await exportSnapshot(context, url, purpose);
-        const planned = await planTable(connection, table, settings, snapshot?.id);
+        planned = await planTable(connection, table, settings, snapshot?.id);
         if (planned.length > 1) releaseWhenCollected(splits, snapshot!);
         else snapshot?.release();
         if (snapshot !== undefined) loaded?.addEventListener("abort", snapshot.release);
@@ -77,6 +78,12 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
   const rows: RDD<T> = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
   declareFacts(rows, { morePartitions });
   const findType = (planner: Planner) => planner.numPartitions(rows).then(() => ({ kind: "struct", fields }) as const);
+  if (schema === undefined) {
+    // It takes the splits of `rows`, and so reads the same snapshot.
+    const sameSplits = (planner: Planner) => planner.numPartitions(rows).then(() => planned);
+    const exact = source(context, sameSplits, { url, purpose, schema, keepsDigits: true }, "postgresTable");
+    declareExactRows(rows, declareRowType(declareFacts(exact, { morePartitions }), findType));
+  }
   return declareRowType(rows, findType, schema);
 }
 

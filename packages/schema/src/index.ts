@@ -2,6 +2,7 @@
 
 export { converterTo } from "./convert.js";
 export { decimalColumnType, decimalText, unscaledDecimal } from "./decimal.js";
+export { declareExactRows, exactRowsOf } from "./exact-rows.js";
 export type { ZodSchema } from "./from-zod.js";
 export {
   describeIssue,

@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { postgresQuery, postgresTable, saveToPostgres } from "volley/postgres";
+import { SqlSession } from "volley/sql";
 import { Authority } from "../../kit/certificates.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { startPostgres } from "../../kit/postgres.ts";
@@ -23,6 +24,29 @@ it("reads a table that psql wrote, and saves one that psql reads", { timeout: IN
   expect(await sql("SELECT * FROM totals ORDER BY 1")).toBe(
     await sql("SELECT n % 10, sum(n) FROM numbers GROUP BY 1 ORDER BY 1"),
   );
+});
+
+it("copies a table through a DataFrame with its microseconds", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  const { url, sql, stop } = await startPostgres();
+  onTestFinished(stop);
+  await sql(`CREATE TABLE events (id int, at timestamp, instant timestamptz);
+    INSERT INTO events SELECT id, at::timestamp, at::timestamptz FROM (VALUES (1, '2025-03-01 10:11:12.123456+02'),
+      (2, '2025-03-01 10:11:12.5+02'), (3, null), (4, '1969-12-31 23:59:59.9999+00')) AS rows(id, at);
+    CREATE TABLE copy (LIKE events)`);
+  const expected = await sql("SELECT * FROM events ORDER BY 1");
+
+  // The warning PRECISION_LOST would fail the job.
+  await using vc = await VolleyContext.create({ master: "local[2]", warnings: "strict" });
+  const session = await SqlSession.create(vc, { timeZone: "Asia/Tokyo" });
+  const events = postgresTable(vc, { url, table: "events", partitionColumn: "id", numPartitions: 2 });
+  expect(await events.getNumPartitions()).toBe(2);
+  // The DataFrame shares the snapshot that the RDD has taken.
+  await sql("DELETE FROM events WHERE id = 1");
+  const declared = session.createDataFrame(events, { id: "integer", at: "timestamp", instant: "timestamptz" });
+  for (const frame of [session.createDataFrame(events), declared]) {
+    await saveToPostgres(frame.orderBy("id"), { url, table: "copy", mode: "overwrite" });
+    expect(await sql("SELECT * FROM copy ORDER BY 1")).toBe(expected);
+  }
 });
 
 it("uses TLS once the server offers it, unless the URL says otherwise", { timeout: INSTALL_TIMEOUT_MS }, async () => {

@@ -8,6 +8,7 @@ import { collectStep, keepableRows, listingsOfRdd, retainRdd } from "volley/inte
 import {
   combineTypes,
   completeType,
+  exactRowsOf,
   isRecord,
   rowTypeOf,
   TypeInference,
@@ -114,10 +115,12 @@ export async function rowsTable(
   { isValidated = false } = {},
 ): Promise<Table> {
   const { context, analyzer, settings, signal } = action;
+  // A zod schema describes the usual values of the rows.
+  const exact = "getNumPartitions" in given && schema?.kind !== "zod" ? exactRowsOf(given) : given;
   const { data, columns } =
     schema === undefined
-      ? await withInferredColumns(given, definedAt, action)
-      : { data: given, columns: await declaredColumns(schema, analyzer) };
+      ? await withInferredColumns(exact, definedAt, action)
+      : { data: exact, columns: await declaredColumns(schema, analyzer) };
   const isArray = !("getNumPartitions" in data);
   if (columns.length === 0) {
     throw new VolleyError("SQL_ANALYSIS", "createDataFrame needs a schema, or at least one object to infer it from");
@@ -174,12 +177,21 @@ async function withInferredColumns(
   return { data: kept.rdd, columns: columnsOfSample(sample, await rowTypeOf(kept.rdd, { site, signal })) };
 }
 
+/** Of exact rows, some timestamps are text and some are Dates, which would have no common type. */
+function withoutTimesAsText(
+  row: Record<string, unknown>,
+  { fields }: ValueType & { kind: "struct" },
+): Record<string, unknown> {
+  const asText = fields.filter(({ name, type }) => type.kind === "date" && typeof row[name] === "string");
+  return asText.length === 0 ? row : { ...row, ...Object.fromEntries(asText.map(({ name }) => [name, null])) };
+}
+
 /** `stored` is the type that the source of the rows states, as a Parquet file does. */
 function columnsOfSample(sample: readonly object[], stored: ValueType): readonly TableColumn[] {
   const records = sample
     .map(withJsonResults)
     .filter(isRecord)
-    .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
+    .map((row) => (stored.kind === "struct" ? withoutJsonValues(withoutTimesAsText(row, stored), stored) : row));
   const columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);
   requireDistinct(columns.map(({ name }) => name));
   return columns;
