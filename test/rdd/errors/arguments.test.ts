@@ -43,6 +43,9 @@ errorSuite(
       { code: "INVALID_ARGUMENT", says: /number of partitions or a Partitioner/ },
       (vc) => pairs(vc).groupByKey(wrong("x")),
     );
+    rejects("join by the name of a field", { code: "INVALID_ARGUMENT", says: /call keyBy on both sides/ }, (vc) =>
+      pairs(vc).join(pairs(vc), wrong("id")),
+    );
     rejects("minPartitions 0", { code: "INVALID_ARGUMENT", says: /minPartitions/ }, (vc) => vc.textFile("x", 0));
     rejects(
       "a HashPartitioner of 1.5",

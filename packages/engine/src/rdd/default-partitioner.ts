@@ -64,8 +64,12 @@ export function requirePartitioning(rdds: readonly RddBase[], by: Partitioning, 
     requirePartitioner(by, method, rdds);
     return by;
   }
-  if (typeof by !== "number")
-    throwInvalid(`${method} takes a number of partitions or a Partitioner as its last argument`);
+  if (typeof by !== "number") {
+    // The join of DataFrames has the name of its key here.
+    const advice =
+      typeof by === "string" && /join$/i.test(method) ? ". To join by a field, call keyBy on both sides" : "";
+    throwInvalid(`${method} takes a number of partitions or a Partitioner as its last argument${advice}`);
+  }
   requireInteger(by, method, "numPartitions", 1, PARTITIONS_MAX);
   return new HashPartitioner(by);
 }

@@ -693,7 +693,12 @@ function infix<T>(left: unknown, operator: OperationName, right: unknown): Colum
 
 /** Every use of a column passes through here. */
 export function requireColumn(value: unknown, method: string): Column {
-  if (!(value instanceof Column)) throw invalidArgument(method, "a column, such as c.total.gt(10) or lit(1)", value);
+  if (!(value instanceof Column)) {
+    // PySpark takes the name of a column here. The advice `lit` would make it a constant.
+    const example =
+      typeof value === "string" && /^[\w. ]{1,60}$/.test(value) ? `col("${value}")` : "c.total.gt(10) or lit(1)";
+    throw invalidArgument(method, `a column, such as ${example}`, value);
+  }
   markUsed(value);
   return value;
 }
