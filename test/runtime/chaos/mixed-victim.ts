@@ -132,6 +132,8 @@ async function main(seed: number, actions: number): Promise<void> {
     master: pick(MASTERS, random),
     progress: false,
     logLevel: "error",
+    // The script also checkpoints RDDs that earlier actions have used. Its functions read no variable that changes.
+    warnings: { STALE_VARIABLES: "warn" },
     speculation: random.nextDouble() < 0.3,
   });
   vc.setCheckpointDir(directory);

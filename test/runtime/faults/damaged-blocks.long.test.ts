@@ -116,7 +116,8 @@ it("corrupt map outputs are recomputed, for both local and remote reads", async 
   const vc = await start("local-cluster[2,1,4]");
   const rows = vc.range(0, 100_000, 1, 8).map((index) => [index % 12_500, `${index}-${"abcdefghij".repeat(6)}`]);
   const groups = rows.groupByKey(4);
-  const answer = () => groups.map(([key, values]) => key + values.length).sum();
+  // If only the number of values were read, the shuffle would leave them out, and be too small for files.
+  const answer = () => groups.map(([key, values]) => key + new Set(values).size).sum();
   const expected = (12_499 * 12_500) / 2 + 100_000;
   expect(await answer()).toBe(expected);
   const random = new Prng(10);

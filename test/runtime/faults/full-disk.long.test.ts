@@ -67,7 +67,7 @@ say("disk is full", free() < 8 << 20);
 say("pushes the cache out", await outcome(rows(45_000).sortBy(([, value]) => value, { numPartitions: 2 }).count()));
 say("cache again", await cached.count());
 await cached.unpersist();
-say("too much", await outcome(rows(500_000).groupByKey(2).map(([, values]) => values.length).sum()));
+say("too much", await outcome(rows(500_000).groupByKey(2).map(([, values]) => new Set(values).size).sum()));
 say("other job", await vc.range(0, 100, 1, 4).map((x) => [x % 3, x]).reduceByKey((a, b) => a + b).count());
 await vc.stop();
 say("left", readdirSync(disk("local")), free() > 39 << 20);
