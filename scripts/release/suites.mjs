@@ -43,9 +43,9 @@ const TESTS_OF_DOCUMENTS = [
 export const SUITES = [
   // It lints and compiles every test, so it depends on all of them.
   { name: "ci", command: "bash .ci/run", node: "newest", needsRoot: true },
-  // CI has run the fast tests on the oldest and the newest Node.
-  ...["oldest", "newest"].map((node) => ({ name: `node-${node}`, command: "npm start", node, tests: [] })),
-  ...["22", "24"].map((node) => ({
+  // CI has run the fast tests on the oldest Node.
+  { name: "node-oldest", command: "npm start", node: "oldest", tests: [] },
+  ...["22", "24", "newest"].map((node) => ({
     name: `node-${node}`,
     command: "npm start && npm test",
     node,

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
-import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import { afterAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { clusterStatus } from "volley/cluster";
 import { withChecksum } from "volley/internal";
@@ -14,6 +14,9 @@ import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { restoreFiles } from "../../kit/recorded-files.ts";
 import { runVolley } from "../../kit/volley-command.ts";
 import { APP_NAME, countRows, KEYS, labelKeys, openMaster, SECRET } from "./programs.ts";
+
+// The samples were recorded without TZ, which is part of what identifies a function.
+vi.stubEnv("TZ", undefined);
 
 const RECORDINGS = readdirSync(import.meta.dirname).filter((name) => name.endsWith(".json.gz"));
 const vc = await VolleyContext.create({ master: "local[1]", logLevel: "silent" });

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
-import { afterAll, describe, expect, it } from "vitest";
+import { afterAll, describe, expect, it, vi } from "vitest";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
 import { deltaSource, memorySink, readStream } from "volley/streaming";
@@ -15,6 +15,9 @@ import { restoreFiles } from "../../kit/recorded-files.ts";
 import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import * as programs from "./format-programs.ts";
 import { labelKeys } from "./programs.ts";
+
+// The samples were recorded without TZ, which is part of what identifies a function.
+vi.stubEnv("TZ", undefined);
 
 const RECORDINGS = readdirSync(import.meta.dirname).filter((name) => /(?<!^0\.1\.0)\.json\.gz$/.test(name));
 /** These describe a query by its SQL. Add a recording here only when the format of that description is incremented. */
