@@ -26,14 +26,14 @@ jobs:
       # The slow tests install PostgreSQL from a Debian package, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
 
-  # `.ci/run` covers the oldest and the newest Node.
+  # `.ci/run` runs all fast tests only on the oldest Node.
   other-nodes:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     strategy:
       fail-fast: false
       matrix:
-        node: [22, 24]
+        node: [22, 24, 26]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
