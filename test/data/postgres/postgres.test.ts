@@ -47,6 +47,12 @@ it("copies a table through a DataFrame with its microseconds", { timeout: INSTAL
     await saveToPostgres(frame.orderBy("id"), { url, table: "copy", mode: "overwrite" });
     expect(await sql("SELECT * FROM copy ORDER BY 1")).toBe(expected);
   }
+
+  // A cached RDD keeps its rows, so the DataFrame must not read the table again.
+  const cached = postgresTable(vc, { url, table: "copy", columns: ["id"] }).cache();
+  expect(await cached.count()).toBe(4);
+  await sql("DELETE FROM copy");
+  expect(await session.createDataFrame(cached).count()).toBe(4);
 });
 
 it("uses TLS once the server offers it, unless the URL says otherwise", { timeout: INSTALL_TIMEOUT_MS }, async () => {
