@@ -28,8 +28,12 @@ import {
   SINKS,
 } from "./model.ts";
 
-// The keys have many types, so the first few of a join's two sides may have none in common.
-const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1, warnings: { TYPES_DIFFER: "warn" } });
+// The keys have many types, so the first few may have none in common with a join's other side, or with the checkpoint.
+const context = sharedContext({
+  master: "local[1]",
+  maxTaskAttempts: 1,
+  warnings: { TYPES_DIFFER: "warn", STATE_INCOMPATIBLE: "warn" },
+});
 const newDirectory = temporaryDirectories();
 const seeds = chooseSeeds("1-6");
 let session: SqlSession;
