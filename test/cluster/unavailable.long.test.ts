@@ -40,9 +40,15 @@ it("reports an unreachable Spark master and a missing spark-submit", async () =>
 
 it("passes yarn and Spark properties to spark-submit, and quotes its output if it fails", async () => {
   const submit = join(temporaryDirectory(), "spark-submit");
-  writeFileSync(submit, '#!/bin/sh\necho "$1 $2"\nprintf "%s\\n" "$@" | grep -e queue -e maxFailures\nexit 3', {
-    mode: 0o755,
-  });
+  const script = [
+    "#!/bin/sh",
+    'echo "$1 $2"',
+    'case "$*" in *batch*) echo "a value of spark.conf is an argument" ;; esac',
+    'while [ "$1" != --properties-file ]; do shift || exit 4; done',
+    'grep -e queue -e maxFailures "$2"',
+    "exit 3",
+  ];
+  writeFileSync(submit, script.join("\n"), { mode: 0o755 });
   const conf = { "spark.yarn.queue": "batch", "spark.task.maxFailures": 4 };
   const message = /exit code 3\s+--master yarn\s+spark.yarn.queue=batch\s+spark.task.maxFailures=1$/;
   await expectFailure({ master: "yarn", spark: { submit, conf } }, "NO_EXECUTORS", message);
