@@ -28,12 +28,8 @@ import {
   SINKS,
 } from "./model.ts";
 
-// The keys have many types, so the first few may have none in common with a join's other side, or with the checkpoint.
-const context = sharedContext({
-  master: "local[1]",
-  maxTaskAttempts: 1,
-  warnings: { TYPES_DIFFER: "warn", STATE_INCOMPATIBLE: "warn" },
-});
+// The keys have many types, so the first few of a join's two sides may have none in common.
+const context = sharedContext({ master: "local[1]", maxTaskAttempts: 1, warnings: { TYPES_DIFFER: "warn" } });
 const newDirectory = temporaryDirectories();
 const seeds = chooseSeeds("1-6");
 let session: SqlSession;
@@ -73,7 +69,8 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
   const checkpointLocation = join(directory, "checkpoint");
   const table = `output_${seed}`;
 
-  async function run({ limits, numPartitions, isAvailableNow, crash, crashAfter }: (typeof rounds)[0][0]) {
+  async function run(settings: (typeof rounds)[0][0], allowChanges: readonly ("numPartitions" | "stateType")[]) {
+    const { limits, numPartitions, isAvailableNow, crash, crashAfter } = settings;
     let batches = 0;
     const reach = (point: typeof crash) => {
       if (point === crash && batches === crashAfter) throw new Error("a planned crash");
@@ -128,15 +125,17 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
       ...destinations[destination],
       outputMode,
       numPartitions,
-      allowChanges: ["numPartitions"],
+      allowChanges,
       checkpointLocation,
       trigger: isAvailableNow ? AVAILABLE_NOW : undefined,
     });
-    await query.processAllAvailable().catch((error: Error) => {
-      const isPlanned = error.message.includes(unblockCommits === undefined ? "a planned crash" : "commits");
-      if (!isPlanned) throw new Error(JSON.stringify(program), { cause: error });
-    });
-    unblockCommits?.();
+    await query
+      .processAllAvailable()
+      .catch((error: Error) => {
+        const isPlanned = error.message.includes(unblockCommits === undefined ? "a planned crash" : "commits");
+        if (!isPlanned) throw new Error(JSON.stringify(program), { cause: error });
+      })
+      .finally(() => unblockCommits?.());
   }
 
   for (const [round, runs] of rounds.entries()) {
@@ -145,7 +144,11 @@ async function check({ steps, ending, settings: program }: Program): Promise<voi
       await logs[input].write([...data[input][round]!, ...(ends ? [END] : [])], context());
     }
     for (const settings of runs) {
-      await run(settings);
+      await run(settings, ["numPartitions"]).catch((error: Error) => {
+        // The first keys after a restart may have no type in common with the stored ones. Do what the error advises.
+        if (!String(error.cause).includes("Keys of different types never match")) throw error;
+        return run(settings, ["numPartitions", "stateType"]);
+      });
       if (!program.correctsFiles || settings !== rounds.at(-1)![0]) continue;
       for (const input of INPUTS) logs[input].correct?.();
     }
