@@ -110,7 +110,9 @@ describe("a query", () => {
         .first();
     const bracketed = async (depth: number) =>
       session.sparkSql(`select ${"(".repeat(depth)}1${")".repeat(depth)} as n`).first();
-    expect([await added(490), await bracketed(1000)]).toEqual([{ n: 490 }, { n: 1 }]);
+    // The value inside the brackets is a level too.
+    expect([await added(490), await bracketed(999)]).toEqual([{ n: 490 }, { n: 1 }]);
+    await expect(bracketed(1000)).rejects.toMatchObject({ code: "SQL_PARSE" });
     for (const run of [added, bracketed]) await expect(run(20_000)).rejects.toThrow("more than 1000 levels");
     const text = `select ${"1 + (".repeat(20_000)}1${")".repeat(20_000)}`;
     await expect(async () => session.sql(text).collect()).rejects.toMatchObject({
