@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import type { MapOutputFile, MapOutputSink } from "@volley/engine/runtime/shuffle/map-output.js";
+import { recordDiskBytes } from "../shared/shared-memory.js";
 import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";
@@ -98,5 +99,6 @@ export class TaskMapOutput implements MapOutputSink {
       );
     this.#written += bytes.byteLength;
     this.#crc32 = crc32(bytes, this.#crc32);
+    recordDiskBytes(bytes.byteLength);
   }
 }

@@ -7,6 +7,7 @@ import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { SpillFile } from "@volley/engine/runtime/task/task-io.js";
 import type { TaskMetrics } from "@volley/engine/runtime/task/task-metrics.js";
+import { recordDiskBytes } from "../shared/shared-memory.js";
 import { createTemporaryFile } from "./create-temporary-file.js";
 import { diskStep } from "./disk-step.js";
 import { PIECE_BYTES_MAX } from "./piece-bytes.js";
@@ -45,6 +46,7 @@ export class TaskSpill implements SpillFile {
     }
     this.#positions.push(this.#end);
     this.#end += bytes.byteLength;
+    recordDiskBytes(bytes.byteLength);
     this.#lengths.push(bytes.byteLength);
     this.#checksums.push(crc32(bytes));
     this.#metrics.spilledBytes += bytes.byteLength;
@@ -70,6 +72,7 @@ export class TaskSpill implements SpillFile {
 
   #chunk(position: number, length: number, checksum: number): Uint8Array {
     const descriptor = this.#opened();
+    recordDiskBytes(length);
     const chunk = Buffer.allocUnsafeSlow(length);
     let at = 0;
     while (at < length) {

@@ -16,6 +16,8 @@ import type { ProcessMemory } from "./process-memory.js";
 
 /** Bytes that may have become garbage between two collections. */
 const COLLECT_AFTER_BYTES = 32 << 20;
+/** The limit is lower for bytes that go to or from the disk, because their rows hold a second copy. */
+const COLLECT_AFTER_DISK_BYTES = 16 << 20;
 /** The fraction of a thread's time that full GCs may take. On a large heap, one takes hundreds of milliseconds. */
 const MAJOR_TIME_SHARE = 0.04;
 /** Bytes after which a full GC is due. Only a full GC frees objects that have survived two minor GCs. */
@@ -38,6 +40,7 @@ const later = setTimeout;
 
 let processMemory: ProcessMemory | undefined;
 let bytesSinceCollection = 0;
+let diskBytesSinceCollection = 0;
 let bytesSinceMajor = 0;
 let lastAt = 0;
 let majorEndedAt = 0;
@@ -95,6 +98,17 @@ export function recordBorrowedBytes(bytes: number): void {
   bytesSinceMajor += bytes;
   lastAt = now();
   scheduleMajorGc();
+}
+
+/**
+ * Records that this thread wrote or read `bytes` of a spill or a map output on disk. V8 accounts for their buffers, but on
+ * Node 26 it lets well over 100 MiB of them accumulate, and large rows allocate too little on the heap to cause a minor GC.
+ */
+export function recordDiskBytes(bytes: number): void {
+  diskBytesSinceCollection += bytes;
+  if (diskBytesSinceCollection < COLLECT_AFTER_DISK_BYTES) return;
+  diskBytesSinceCollection = 0;
+  if (isMemoryLow()) collectYoung();
 }
 
 /** Records that this thread was busy until now. */

@@ -8,6 +8,7 @@ import { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 import type { MapStatus } from "@volley/engine/wire/messages.js";
 import { segmentChunks } from "../blocks/segment-chunks.js";
 import { type FileRange, readBlockFile } from "../io/read-block-file.js";
+import { recordDiskBytes } from "../shared/shared-memory.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { FetchFailure } from "../shared/slot-messages.js";
 import type { OutputCache } from "./output-cache.js";
@@ -106,6 +107,7 @@ function lost(status: MapStatus, { shuffleId }: SegmentRead, failure: FetchFailu
 }
 
 function fromDisk(range: FileRange, mapPartition: number, { shuffleId, executorId }: SegmentRead): Uint8Array {
+  recordDiskBytes(range.length);
   try {
     // No other thread reads these bytes, so use unshared memory, which V8 accounts for.
     return readBlockFile(range, (length) => new Uint8Array(length));
