@@ -154,7 +154,7 @@ export const COMMANDS = {
       "run test/kit/coverage/run.ts",
     ),
     backends: command(
-      "Tests and measures the cluster backends on a real Kubernetes, Spark and Slurm, which it installs. Needs Debian, Java 17 and root, and is not part of CI. Select with `-- kubernetes`, `spark`, `slurm` or `standalone`.",
+      "Tests and measures the cluster backends on a real Kubernetes, Spark and Slurm, which it installs. Needs Debian, Java 25 and root, and is not part of CI. Select with `-- kubernetes`, `spark`, `slurm` or `standalone`.",
       "run test/cluster/backends/run.ts",
     ),
     platforms: command(
@@ -223,13 +223,13 @@ export const COMMANDS = {
       12,
     ),
     "streaming-kills": generated(
-      "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. Needs Maven and Java 17.",
+      "Kills a streaming query's driver or executors 100 times per sink: local files, S3 and Kafka. Needs Maven and Java 25.",
       "vitest run test/streaming/kills.long test/streaming/kafka.long test/streaming/s3.long -t kills",
       25,
       2,
     ),
     "streaming-kafka": command(
-      "Runs queries against two Kafka brokers with SCRAM over TLS, through a leader election, a rolling restart, a frozen and a killed broker, an outage, a restart of PostgreSQL and retention, and reads the four codecs of Java's producer. Needs Maven and Java 17.",
+      "Runs queries against two Kafka brokers with SCRAM over TLS, through a leader election, a rolling restart, a frozen and a killed broker, an outage, a restart of PostgreSQL and retention, and reads the four codecs of Java's producer. Needs Maven and Java 25.",
       "vitest run test/streaming/kafka-cluster",
     ),
     "streaming-endurance": command(
@@ -266,7 +266,7 @@ export const COMMANDS = {
       "run-source test/rdd/spark/ask-spark.ts",
     ),
     delta: command(
-      "Writes the Delta tables of `test/data/delta` with Spark. Needs Python, Maven and a JDK 17.",
+      "Writes the Delta tables of `test/data/delta` with Spark. Needs Python, Maven and a JDK 25.",
       "run-source test/data/delta/record.ts",
     ),
     dataframes: command("Spark's answers to DataFrame functions", "run-source test/sql/spark/record.ts"),
@@ -275,11 +275,11 @@ export const COMMANDS = {
       "run-source test/sql/spark/record-samples.ts",
     ),
     hadoop: command(
-      "Records the files and counters of Hadoop's local runner for `test/libraries/mapreduce/hadoop.test.ts`. Needs Python and a JDK 17.",
+      "Records the files and counters of Hadoop's local runner for `test/libraries/mapreduce/hadoop.test.ts`. Needs Python and a JDK 25.",
       "run-source test/libraries/mapreduce/hadoop/record.ts",
     ),
     ml: command(
-      "Records the answers of Spark and scikit-learn for `test/libraries/ml/cases.ts`. Needs Python and Java 17.",
+      "Records the answers of Spark and scikit-learn for `test/libraries/ml/cases.ts`. Needs Python and Java 25.",
       "run-source test/libraries/ml/oracle/record.ts",
     ),
     boosting: command(
@@ -291,7 +291,7 @@ export const COMMANDS = {
       "run test/streaming/recorded/record.ts",
     ),
     streaming: command(
-      "Records Spark's batches for the scripts in `test/streaming/spark/`. Needs Python and Java 17.",
+      "Records Spark's batches for the scripts in `test/streaming/spark/`. Needs Python and Java 25.",
       "run-source test/streaming/spark/record.ts",
     ),
   },

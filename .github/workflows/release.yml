@@ -17,7 +17,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./packages/volley/package.json").version')"
       - name: Check that release.json names this repository, which provenance requires
@@ -40,7 +40,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
       - run: sudo --preserve-env env "PATH=$PATH" bash .ci/run
 
@@ -66,7 +66,7 @@ jobs:
           name: tarball
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - name: Publish, unless this is the first version, which trusted publishing cannot create
         env:
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}

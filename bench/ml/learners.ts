@@ -2,7 +2,7 @@
  * npm run bench ml -- [--rows=500000] [--only=logisticRegression,kMeans]
  *
  * Measures the CPU time of a whole `fit` in all processes, next to Spark on the same cached rows of 20 features. Both
- * engines have two slots, and each figure is the median of three fits after a warm-up. Needs Python and Java 17.
+ * engines have two slots, and each figure is the median of three fits after a warm-up. Needs Python and Java 25.
  */
 
 import { spawn } from "node:child_process";

@@ -1,7 +1,7 @@
 /**
  * `npm run bench peers` installs the engines that Volley is compared with into `bench/.peers/` (ignored by git). Apache
  * Spark comes from the PySpark package on PyPI, whose jars include a Scala compiler. DuckDB and piscina come from npm.
- * Requires Python 3 with venv, and Java 17 or later. Engines that are already installed are skipped.
+ * Requires Python 3 with venv, and Java 25 or later. Engines that are already installed are skipped.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -10,9 +10,9 @@ import { fileURLToPath } from "node:url";
 
 /** The release that the goals were set against. */
 const PYSPARK = "pyspark==4.3.0";
-const JAVA_MIN = 17;
+const JAVA_MIN = 25;
 /** They need no install scripts, because DuckDB ships its binaries in separate packages. */
-const NODE_PACKAGES = ["@duckdb/node-api@1.5.6-r.1", "piscina@5.1.4"];
+const NODE_PACKAGES = ["@duckdb/node-api@2.0.1-r.2", "piscina@5.4.0"];
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 export const PEERS = join(HERE, "../.peers");
@@ -98,15 +98,15 @@ function setupNodePeers() {
   run("npm", ["install", ...flags, ...NODE_PACKAGES]);
 }
 
-function checkJava() {
-  const [major] = execFileSync("java", ["--version"], { encoding: "utf8" }).match(/\d+/) ?? [];
-  if (!(Number(major) >= JAVA_MIN)) throw new Error(`Java ${JAVA_MIN} or later is needed`);
+/** Returns the major version of the Java that runs Spark. */
+export function javaVersion() {
+  return Number(execFileSync("java", ["--version"], { encoding: "utf8" }).match(/\d+/)?.[0]);
 }
 
 function setup() {
   mkdirSync(PEERS, { recursive: true });
   setupNodePeers();
-  checkJava();
+  if (!(javaVersion() >= JAVA_MIN)) throw new Error(`Java ${JAVA_MIN} or later is needed`);
   const jars = sparkJars();
   if (jars === undefined || !existsSync(jars)) {
     run("python3", ["-m", "venv", VENV]);

@@ -8,7 +8,7 @@
  *
  * `--data` keeps the generated files for the next call. `--memory` is that of an executor, in MiB. `--kill` kills an
  * executor in the middle of each query. `--local` adds the time as one DuckDB query on `local[2]`, and `--spark` that of
- * Spark's `local[2]`, after a pass that warms it up. Needs Python, and Java 17 for Spark.
+ * Spark's `local[2]`, after a pass that warms it up. Needs Python, and Java 25 for Spark.
  */
 
 import { spawn } from "node:child_process";

@@ -1,6 +1,6 @@
 /**
  * `npm run bench streaming`: the CPU time of one batch of counts by key with a checkpoint, next to Spark's Structured
- * Streaming. The target is at most 0.6 times Spark. Options: `--batches 20 --warmup 30`. Needs Python and Java 17.
+ * Streaming. The target is at most 0.6 times Spark. Options: `--batches 20 --warmup 30`. Needs Python and Java 25.
  */
 
 import { spawn } from "node:child_process";

@@ -3,7 +3,7 @@
  * new process on two cores, and must store the same rows. The targets are at most 0.1 CPU seconds of the driver for each batch
  * after the first, at most 1.5 times the CPU time of typed operators, and less than Spark's.
  *
- * Options: `--rows 100000 --batches 10`. `--spark` adds PySpark, which needs Python and Java 17. All sides write Parquet files.
+ * Options: `--rows 100000 --batches 10`. `--spark` adds PySpark, which needs Python and Java 25. All sides write Parquet files.
  * With `--delta`, which excludes `--spark`, they merge the flights into a Delta table and append the delays to another.
  *
  * `--memory` instead samples the memory of the DataFrames over many small batches: `--rows 100 --batches 2000 --samples 10`.

@@ -1,8 +1,12 @@
-/** The tables and the 99 queries of TPC-DS, from DuckDB 1.0's Python package, which has them built in. Needs Python. */
+/** The tables and the 99 queries of TPC-DS, from DuckDB 1.0's Python package, which has them built in. Needs micromamba. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { installPython } from "../kit/install.ts";
+import { installOnce } from "../kit/install.ts";
+
+/** Today's DuckDB downloads the generator as an extension. Version 1.0 has no build for a Python after 3.12. */
+const INSTALL = `micromamba create -y -q -p "$DIR" --override-channels -c conda-forge python=3.12 pip
+  "$DIR/bin/python" -m pip install -q duckdb==1.0.0`;
 
 const GENERATE = `
 import duckdb, json, sys
@@ -17,7 +21,7 @@ print(json.dumps([query for (query,) in db.execute("SELECT query FROM tpcds_quer
 
 /** Writes `<table>.parquet` for each table, and returns the queries. */
 export function generateTpcds(directory: string, scale: number, rowsPerGroup: number): string[] {
-  const python = join(installPython("duckdb-1.0", "duckdb==1.0.0"), "python");
+  const python = join(installOnce("tpcds", INSTALL), "bin/python");
   const options = [directory, String(scale), String(rowsPerGroup)];
   const queries: string[] = JSON.parse(execFileSync(python, ["-c", GENERATE, ...options], { encoding: "utf8" }));
   // Query 90 has an alias that has since become a reserved word.

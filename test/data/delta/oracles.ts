@@ -7,9 +7,8 @@ import { promisify } from "node:util";
 import { installOnce, installPython } from "../../kit/install.ts";
 import { plainRows } from "./kit.ts";
 
-/** Delta has no build for the version of Spark that the other tests use. */
-const SPARK = "pyspark==4.2.1";
-const DELTA_SPARK = "io.delta:delta-spark_4.2_2.13:4.4.1";
+const SPARK = "pyspark==4.3.0";
+const DELTA_SPARK = "io.delta:delta-spark_4.3_2.13:4.5.0";
 
 /** Returns the path of a Python that has the package `deltalake`. */
 export function installDeltalake(): string {
@@ -17,15 +16,15 @@ export function installDeltalake(): string {
   return join(installPython("deltalake-pandas", "deltalake", "pyarrow<27", "pandas"), "python");
 }
 
-/** Returns the path of a Python that has PySpark, and the class path of Delta's jars. It needs Maven and a JDK 17. */
+/** Returns the path of a Python that has PySpark, and the class path of Delta's jars. It needs Maven and a JDK 25. */
 export function installDeltaSpark(): { python: string; jars: string } {
-  const python = join(installPython("delta-spark", SPARK, "pyarrow", "pandas"), "python");
+  const python = join(installPython("delta-spark-4.3", SPARK, "pyarrow", "pandas"), "python");
   const download = `mkdir "$DIR"; cd "$DIR"; IFS=:; set -- $1
     echo "<project><modelVersion>4.0.0</modelVersion><groupId>t</groupId><artifactId>t</artifactId><version>1</version>
       <dependencies><dependency><groupId>$1</groupId><artifactId>$2</artifactId><version>$3</version></dependency>
       </dependencies></project>" > pom.xml
     mvn -q dependency:copy-dependencies -DoutputDirectory=. -DincludeGroupIds=io.delta,io.unitycatalog,org.roaringbitmap`;
-  return { python, jars: join(installOnce("delta-jars", download, DELTA_SPARK), "*") };
+  return { python, jars: join(installOnce("delta-jars-4.5", download, DELTA_SPARK), "*") };
 }
 
 /** See query-tables.py. */

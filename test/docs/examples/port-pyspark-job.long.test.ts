@@ -1,4 +1,4 @@
-/** Runs both sides of the recipe "Port a PySpark job". It needs Python 3 and Java 17. */
+/** Runs both sides of the recipe "Port a PySpark job". It needs Python 3 and Java 25. */
 
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-/** Runs record.py in one session of Spark. Needs Python 3 and Java 17. */
+/** Runs record.py in one session of Spark. Needs Python 3 and Java 25. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";

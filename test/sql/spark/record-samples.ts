@@ -1,7 +1,7 @@
 /**
  * `npm run record functions`: records Spark's answers to the calls of samples.ts in `sample-answers.json`. It asks only for
  * the calls that are new, and for those of the functions that the arguments name. Delete that file after changing the values
- * of a column. Needs Python 3 and Java 17.
+ * of a column. Needs Python 3 and Java 25.
  */
 
 import { existsSync, readFileSync } from "node:fs";

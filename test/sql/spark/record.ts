@@ -1,4 +1,4 @@
-/** `npm run record dataframes`: records Spark's answers in `answers.json` and `json-answers.json`. Needs Python 3 and Java 17. */
+/** `npm run record dataframes`: records Spark's answers in `answers.json` and `json-answers.json`. Needs Python 3 and Java 25. */
 
 import { join } from "node:path";
 import { askSpark } from "./ask-spark.ts";

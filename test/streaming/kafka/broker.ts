@@ -1,6 +1,6 @@
 /**
  * Real Kafka brokers in KRaft mode, one JVM each, and Kafka's own Java clients. The authorizer is on, and the addresses
- * that tests get belong to users without permissions on the cluster. Needs Maven and Java 17.
+ * that tests get belong to users without permissions on the cluster. Needs Maven and Java 25.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -67,7 +67,7 @@ async function startNodes(
   controller: string,
   nodes: readonly string[],
 ): Promise<Omit<Broker, "address">> {
-  const libraries = installMaven("kafka", "org.apache.kafka:kafka_2.13:4.1.1");
+  const libraries = installMaven("kafka-4.4", "org.apache.kafka:kafka_2.13:4.4.0");
   const directory = mkdtempSync(join(tmpdir(), "volley-kafka-"));
   const settings = nodes.map((own, id) => {
     const path = join(directory, `${id}.properties`);

@@ -1,4 +1,4 @@
-/** Debezium's embedded engine. Needs Maven and Java 17. */
+/** Debezium's embedded engine. Needs Maven and Java 25. */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -8,12 +8,12 @@ import type { KafkaMessage } from "volley/streaming";
 import { installMaven } from "../../kit/install.ts";
 import { JAVA_FLAGS } from "./broker.ts";
 
-const ARTIFACTS = ["embedded", "connector-postgres"].map((name) => `io.debezium:debezium-${name}:3.1.3.Final`);
+const ARTIFACTS = ["embedded", "connector-postgres"].map((name) => `io.debezium:debezium-${name}:3.8.0.Final`);
 
 /** Captures the changes of the table `source.customers`. The server needs `wal_level=logical`. */
 export function captureChanges(url: string) {
   const program = fileURLToPath(new URL("Capture.java", import.meta.url));
-  const child = spawn("java", [...JAVA_FLAGS, "-cp", installMaven("debezium", ...ARTIFACTS), program, url]);
+  const child = spawn("java", [...JAVA_FLAGS, "-cp", installMaven("debezium-3.8", ...ARTIFACTS), program, url]);
   let stderr = "";
   child.stderr.on("data", (chunk) => {
     stderr += chunk;

@@ -1,6 +1,6 @@
 /**
  * `npm run record streaming [-- name...]`: runs the named scripts, or all of them, on Spark and updates `answers.json`.
- * Needs Python and Java 17.
+ * Needs Python and Java 25.
  */
 
 import { execFileSync } from "node:child_process";

@@ -1,7 +1,7 @@
 # An image for a Volley driver: your project in /app, with its production dependencies. Run this in your project:
 #   docker build --file node_modules/volley/deploy/kubernetes/Dockerfile --tag my-project .
 # The project must depend on volley and @kubernetes/client-node. Executors use the plain image of the same Node version.
-ARG NODE_VERSION=24
+ARG NODE_VERSION=26
 FROM node:${NODE_VERSION}
 WORKDIR /app
 COPY package.json package-lock.json ./

@@ -1,4 +1,4 @@
-/** `npm run record ml`: records the answers of PySpark and scikit-learn in `answers.json`. Needs Python 3 and Java 17. */
+/** `npm run record ml`: records the answers of PySpark and scikit-learn in `answers.json`. Needs Python 3 and Java 25. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
