@@ -23,7 +23,7 @@ export async function connectedComponents(edges: RDD<[string, string]>, partitio
       for (const [vertex] of rows) yield [vertex, vertex];
     }, true)
     .cache();
-  for (let changed = 1; changed > 0; ) {
+  for (let changed = 1; changed > 0;) {
     const messages = neighbours
       .join(labels)
       .flatMap(([, [vertices, label]]) => vertices.map((vertex): Label => [vertex, label]))

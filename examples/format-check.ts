@@ -34,7 +34,7 @@ export function scriptsOf(archive: string) {
   const tar = gunzipSync(readFileSync(archive));
   const field = (start: number, length: number) => tar.toString("utf8", start, start + length).split("\0")[0] ?? "";
   const scripts: { path: string; source: string }[] = [];
-  for (let at = 0; field(at, 100) !== ""; ) {
+  for (let at = 0; field(at, 100) !== "";) {
     const size = Number.parseInt(field(at + 124, 12), 8);
     if (/\.[cm]?js$/.test(field(at, 100))) scripts.push({ path: field(at, 100), source: field(at + 512, size) });
     at += 512 + 512 * Math.ceil(size / 512);

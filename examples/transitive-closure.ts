@@ -17,7 +17,7 @@ export async function transitiveClosure(vc: VolleyContext, graph: readonly Edge[
     .map(([from, to]): Edge => [to, from])
     .distinct()
     .cache();
-  for (let before = 0, count = await paths.count(); count > before; ) {
+  for (let before = 0, count = await paths.count(); count > before;) {
     const longer = paths.join(edges).map(([, [start, end]]): Edge => [end, start]);
     paths = paths.union(longer).distinct(numPartitions).cache();
     [before, count] = [count, await paths.count()];

@@ -58,7 +58,7 @@ function wordOf(index: number): string {
 function* words(scale: number): Generator<string> {
   const random = randomFrom(1);
   const vocabulary = Array.from({ length: DISTINCT_WORDS }, (_, index) => wordOf(index));
-  for (let bytes = 0; bytes < 100_000_000 * scale; ) {
+  for (let bytes = 0; bytes < 100_000_000 * scale;) {
     const line: string[] = [];
     const length = 4 + Math.floor(random() * 16);
     // The rank is a power of a uniform random number, so a few words dominate the text but all words occur.

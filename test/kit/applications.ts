@@ -28,7 +28,7 @@ export function installFrameworks(): string {
   ];
   const validation = ["class-validator@0.14", "class-transformer@0.5"];
   const prisma = ["prisma@7", "@prisma/client@7", "@prisma/adapter-mariadb@7"];
-  const volley = ["apache-arrow@21", "@duckdb/node-api@2.0.0-r.1"];
+  const volley = ["apache-arrow@21", "@duckdb/node-api@2.0.1-r.2"];
   return installNpm(
     "frameworks-2",
     ...next,

@@ -6,7 +6,7 @@
 import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type DuckDBConnection, DuckDBInstance, DuckDBTableFunction, VARIANT } from "@duckdb/node-api";
+import { type DuckDBConnection, DuckDBInstance } from "@duckdb/node-api";
 import { parquetWriteBuffer } from "hyparquet-writer";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
@@ -54,16 +54,6 @@ describe("the optimizer", () => {
   it("compares date_trunc of a date with the wrong range (base/duckdb.ts)", async () => {
     await row("create table t as select date '2020-01-01' d");
     expect(await row("select count(*) from t where date_trunc('hour', d) = timestamp '2020-01-01'")).toEqual(["0"]);
-  });
-
-  it("fails on a limit over a filter on file_row_number (task/kernel.ts, task/run-fragment.ts)", async () => {
-    await row("copy (select i, i::varchar x from range(100000) t(i)) to '~/a.parquet'");
-    await expect(row("from '~/a.parquet' where file_row_number > 5 order by i limit 3")).rejects.toThrow("INTERNAL");
-  });
-
-  it("moves a volatile filter below DISTINCT (api/sampling.ts, analysis/pin-function-filters.ts)", async () => {
-    const query = "select count(*) from (select distinct i % 100 from range(100000) t(i)) where random() < 0.5";
-    expect(await row(query)).toEqual(["100"]);
   });
 
   it("computes a repeated operand of coalesce that no row needs (spark/parse-text.ts)", async () => {
@@ -143,12 +133,12 @@ describe("the Parquet reader", () => {
     expect(await row("from '~/a.parquet'")).toEqual(["1000-01-01"]);
   });
 
-  it("keeps the footer of a file that is rewritten within a second (task/run-fragment.ts)", async () => {
+  it("keeps the footer of a file that is rewritten with the same time (task/run-fragment.ts)", async () => {
     await row("set parquet_metadata_cache = true; set enable_external_file_cache = false");
     const names = [];
-    for (const [index, name] of ["a", "b"].entries()) {
+    for (const name of ["a", "b"]) {
       await row(`copy (select 1 as ${name}) to '~/new.parquet'`);
-      utimesSync(put("a.parquet", readFileSync(join(directory, "new.parquet"))), 1e9, 1e9 + index / 2);
+      utimesSync(put("a.parquet", readFileSync(join(directory, "new.parquet"))), 1e9, 1e9);
       names.push((await row("describe from '~/a.parquet'"))[0]);
     }
     expect(names).toEqual(["a", "a"]);
@@ -166,21 +156,13 @@ describe("the Parquet writer", () => {
     await expect(row("copy (select [1::variant]) to '~/a.parquet'")).rejects.toThrow("not a root column");
   });
 
-  it.each([
-    ["is null throughout a row group", "if(i = 7, 1, null)"],
-    ["has long text without ASCII", "repeat('中', 200)"],
-  ])("reports no bounds of a column that %s (task/delta-statistics.ts)", async (_, value) => {
+  it("reports no bounds of a column that has long text without ASCII (task/delta-statistics.ts)", async () => {
     const written = await row(
-      `copy (select ${value} from range(5000) t(i)) to '~/a.parquet' (row_group_size 2048, return_stats)`,
+      "copy (select repeat('中', 200) from range(5000)) to '~/a.parquet' (row_group_size 2048, return_stats)",
     );
     const statistics = JSON.stringify(written[4]);
     expect(statistics).toContain('"null_count"');
     expect(statistics).not.toContain('"max"');
-  });
-
-  it("ignores a limit of row groups beside one of bytes (task/delta-output.ts)", async () => {
-    const options = "format parquet, row_group_size 2048, row_groups_per_file 1, file_size_bytes '1GB', return_files";
-    expect((await row(`copy (from range(10000)) to '~/out' (${options})`))[1]).toHaveLength(1);
   });
 
   it("takes the quoted name * for all columns (task/outputs.ts)", async () => {
@@ -191,22 +173,5 @@ describe("the Parquet writer", () => {
   it("escapes neither an empty partition value nor a final dot (task/outputs.ts)", async () => {
     const copy = "copy (select '' a, 'x.' b, 1 c) to '~/out' (format parquet, partition_by (a, b), return_files)";
     expect((await row(copy))[1]).toEqual([join(directory, "out/a=/b=x./data_0.parquet")]);
-  });
-});
-
-describe("the client for Node", () => {
-  it("drops a leading U+FEFF (types/byte-order-mark.ts, task/delta-statistics.ts)", async () => {
-    expect(await row("select chr(65279) || 'a'")).toEqual(["a"]);
-  });
-
-  it("cannot declare a VARIANT column (types/exchange-encoding.ts)", async () => {
-    const table = DuckDBTableFunction.create({
-      name: "declared",
-      bindFunction: (info) => info.addResultColumn("v", VARIANT),
-      initFunction: () => {},
-      mainFunction: () => {},
-    });
-    connection.registerTableFunction(table);
-    await expect(row("describe from declared()")).rejects.toThrow("Cannot create a VARIANT");
   });
 });

@@ -76,7 +76,7 @@ async function* fetchAll(connection: Connection, { query, values = [] }: ReadSpl
   // By default, the plan of a cursor is chosen for the first tenth of its rows.
   await connection.query("SET LOCAL cursor_tuple_fraction = 1");
   await connection.query(`DECLARE volley_rows NO SCROLL CURSOR FOR ${query}`, values);
-  for (let count = FIRST_FETCH_ROWS; ; ) {
+  for (let count = FIRST_FETCH_ROWS; ;) {
     const fetched = await connection.queryText(`FETCH ${count} FROM volley_rows`);
     if (fetched.rows.length > 0) yield fetched;
     if (fetched.rows.length < count) return;

@@ -75,7 +75,7 @@ export async function saveGoodRows(
     }
     await writePart(part);
     // The changes of a table have no order, and one may free the unique value that another needs.
-    for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before; ) {
+    for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before;) {
       before = failed.length;
       await writePart(failed.splice(0).map(([row]) => row));
     }

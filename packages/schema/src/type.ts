@@ -7,15 +7,7 @@ import { STORED_TYPE_KINDS, type StoredType } from "./stored-type.js";
 
 /** `int32` and `safeint` are numbers that are restricted to integers. `unknown` allows any value. */
 export type ScalarKind =
-  | "unknown"
-  | "string"
-  | "number"
-  | "int32"
-  | "safeint"
-  | "bigint"
-  | "boolean"
-  | "date"
-  | "bytes";
+  "unknown" | "string" | "number" | "int32" | "safeint" | "bigint" | "boolean" | "date" | "bytes";
 
 interface Flags {
   /** Whether the value may be null. */

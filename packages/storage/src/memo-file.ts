@@ -72,7 +72,7 @@ export function encodeEntry(hash: number, body: Uint8Array): Uint8Array {
 /** Visits the hash and the position of the body of each entry. The entries must be intact. */
 export function forEachEntry(entries: Uint8Array, visit: (hash: number, start: number, end: number) => void): void {
   const view = new DataView(entries.buffer, entries.byteOffset, entries.byteLength);
-  for (let at = 0; at < entries.length; ) {
+  for (let at = 0; at < entries.length;) {
     const end = at + view.getUint32(at + LENGTH_OFFSET, true);
     visit(view.getUint32(at + HASH_OFFSET, true), at + HEADER_BYTES, end);
     at = end;
@@ -83,7 +83,7 @@ export function forEachEntry(entries: Uint8Array, visit: (hash: number, start: n
 export function recoverEntries(bytes: Uint8Array, { from, until }: HashRange): Uint8Array[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const intact: Uint8Array[] = [];
-  for (let at = 0; at + HEADER_BYTES < bytes.length; ) {
+  for (let at = 0; at + HEADER_BYTES < bytes.length;) {
     const end = at + view.getUint32(at + LENGTH_OFFSET, true);
     const hash = view.getUint32(at + HASH_OFFSET, true);
     const isPlausible = end > at + HEADER_BYTES && end <= bytes.length && hash >= from && hash < until;

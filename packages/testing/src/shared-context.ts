@@ -4,8 +4,7 @@ type Hook = (callback: () => Promise<void>) => unknown;
 
 /** A test runner's hooks: `beforeAll` and `afterAll` of vitest or Jest, or `before` and `after` of `node:test`. */
 export type ContextHooks =
-  | { readonly beforeAll: Hook; readonly afterAll: Hook }
-  | { readonly before: Hook; readonly after: Hook };
+  { readonly beforeAll: Hook; readonly afterAll: Hook } | { readonly before: Hook; readonly after: Hook };
 
 /** The context that the tests of a file or suite share. */
 export interface SharedContext {

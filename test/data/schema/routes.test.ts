@@ -67,7 +67,7 @@ function drawProgram(seed: number) {
   const columns = Array.from({ length: pick([2, 3, 4]) }, () => pick(COLUMNS));
   const isNested = columns.some(({ type }) => /\[\]|STRUCT|MAP/.test(type));
   const hops: Hop[] = [];
-  for (let count = pick([1, 2, 3]); hops.length < count; ) {
+  for (let count = pick([1, 2, 3]); hops.length < count;) {
     const previous = hops.at(-1);
     const from = previous?.to ?? "parquet";
     const route = pick<Route>(["RDD", "stream", "DataFrame", "df.rdd()", "createDataFrame(rdd)"]);

@@ -3,7 +3,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { S3, type S3ClientConfig } from "@aws-sdk/client-s3";
 import { Stores } from "@volley/storage/stores.js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { VolleyContext, type VolleyOptions } from "volley";
@@ -76,20 +75,13 @@ describe("S3", () => {
     expect(await store.list(log, "1")).toEqual(["2", "3"]);
   });
 
-  it("creates the session of a directory bucket again after a failure, which the SDK does not", async () => {
+  it("creates the session of a directory bucket again after a failure", async () => {
     let failures = 0;
     const throttle: Rule = async (call, next) => (failures-- > 0 ? rules.s3Error(503, "SlowDown") : next(call));
     const { server } = await startBehind(throttle, rules.directoryBucket);
     const Bucket = `test${rules.DIRECTORY_BUCKET_SUFFIX}`;
     failures = 2;
     expect(await openStore(server.options()).list(`s3://${Bucket}/log`)).toEqual([]);
-
-    // Once this fails, s3-regions.ts need not retire clients.
-    const { region, credentials } = server.options().s3!;
-    const sdk = new S3({ endpoint: server.endpoint, region, credentials, maxAttempts: 1 } as S3ClientConfig);
-    onTestFinished(() => sdk.destroy());
-    failures = 1;
-    for (const _ of [1, 2]) await expect(sdk.listObjectsV2({ Bucket })).rejects.toThrow("SlowDown");
   });
 
   it("refuses to leave out a key with two slashes, and reads it by its URL", async () => {

@@ -214,7 +214,7 @@ describe("a running application", () => {
       .repartition(1)
       .repartition(2)
       .foreach(() => {
-        for (const end = Date.now() + 50; Date.now() < end; );
+        for (const end = Date.now() + 50; Date.now() < end;);
         throw new Error(`cannot fetch ${LONG_URL}`);
       });
     await expect(failing).rejects.toThrow();

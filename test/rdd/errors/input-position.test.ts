@@ -62,7 +62,7 @@ it("names the position of a slow row that was offered to other slots, after the 
   const path = join(temporaryDirectory(), "orders");
   await orders(200).saveAsCsvFile(path);
   const slow = vc.csvFile(path, { schema: Order, minPartitions: 1 }).map(({ price }) => {
-    for (const end = performance.now() + 10; performance.now() < end; );
+    for (const end = performance.now() + 10; performance.now() < end;);
     if (price === 150) throw new Error("bad price");
     return price;
   });

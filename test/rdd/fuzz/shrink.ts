@@ -31,7 +31,7 @@ export async function shrink(generator: Generator, tree: ChoiceTree, failure: Fa
     return false;
   }
 
-  for (let previous: Failure | undefined; previous !== best && runs < RUNS_MAX; ) {
+  for (let previous: Failure | undefined; previous !== best && runs < RUNS_MAX;) {
     previous = best;
     // Breadth first, so that whole steps go before their details are looked at.
     const queue = [tree];

@@ -26,7 +26,7 @@ const PARTITIONS_MAX = 6;
 export function sources(vc: VolleyContext, random: Prng): Dataset[] {
   const numbers = Array.from({ length: ROWS }, (_, x) => x);
   const slowly = (x: number) => {
-    if (x % 40 === 0) for (const until = performance.now() + 3; performance.now() < until; );
+    if (x % 40 === 0) for (const until = performance.now() + 3; performance.now() < until;);
     return x;
   };
   const partitions = () => 1 + random.nextInt(PARTITIONS_MAX);

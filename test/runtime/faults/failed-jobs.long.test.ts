@@ -141,7 +141,7 @@ it("an action continues when another action that shares its sort sampling is can
   const sorted = vc
     .range(0, 200, 1, 4)
     .map((x) => {
-      for (const until = performance.now() + 5; performance.now() < until; );
+      for (const until = performance.now() + 5; performance.now() < until;);
       return 200 - x;
     })
     .sortBy((x) => x, { numPartitions: 3 });

@@ -40,7 +40,7 @@ export async function expectExactlyOnce({ settings, env, addRows, readOutput }: 
   const random = new Prng(SEEDS[0]);
   const repeat = howToRepeat(`${SEEDS[0]}-${SEEDS.at(-1)}`, `${commandOfTestFile()} -t kills`);
   const total = { batches: 0, commits: 0, driverKills: 0, executorKills: 0 };
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     isLast = total.driverKills + total.executorKills >= KILLS;
     const goal = isLast ? total.batches : Math.max(total.batches + 1, total.commits + BACKLOG_BATCHES);
     for (; total.batches < goal; total.batches++)

@@ -50,7 +50,7 @@ function linkSlices(graph: CaptureGraph, buffer: ArrayBufferLike, nodes: GraphNo
   const startOf = (node: GraphNode): number => (node.value as Buffer).byteOffset;
   const endOf = (node: GraphNode): number => startOf(node) + (node.value as Buffer).byteLength;
   const pending = nodes.sort((a, b) => startOf(a) - startOf(b));
-  for (let at = 0; at < pending.length; ) {
+  for (let at = 0; at < pending.length;) {
     const start = startOf(pending[at]!);
     let end = endOf(pending[at]!);
     let next = at + 1;

@@ -49,8 +49,7 @@ export interface SessionCommand {
 
 /** A result is serialized immediately, because it may refer to state that later commands mutate. */
 export type Outcome =
-  | { readonly result: Uint8Array }
-  | { readonly code: ErrorCode; readonly message: string; readonly cause?: unknown };
+  { readonly result: Uint8Array } | { readonly code: ErrorCode; readonly message: string; readonly cause?: unknown };
 
 export interface Session {
   readonly incarnation: number;

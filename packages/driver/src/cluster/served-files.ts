@@ -133,7 +133,7 @@ async function writeRange({ path, start, isLast }: FileRequest & { op: "write" }
     FILE_MODE,
   );
   try {
-    for (let at = 0; at < bytes.byteLength; )
+    for (let at = 0; at < bytes.byteLength;)
       at += (await file.write(bytes, at, bytes.byteLength - at, start + at)).bytesWritten;
     if (isLast) await file.sync();
   } finally {

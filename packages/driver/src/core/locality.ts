@@ -136,7 +136,7 @@ export class PendingTasks {
   }
 
   #takeRetry(executor: Executor, now: number, isOnly: boolean, allows: typeof ALLOWS_ALL): number {
-    for (let offset = 0; offset < this.#retries.size && offset < RETRY_SCAN_MAX; ) {
+    for (let offset = 0; offset < this.#retries.size && offset < RETRY_SCAN_MAX;) {
       const retry = this.#retries.at(offset) as Retry;
       if (this.#states[retry.index] !== PENDING) {
         this.#retries.take(offset);

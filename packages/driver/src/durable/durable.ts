@@ -135,7 +135,7 @@ class DurableRun {
       ...(await this.#describe(node)),
     };
     // Directories of the same revision and inputs differ in their splits.
-    for (let index = 0; ; ) {
+    for (let index = 0; ;) {
       const directory = this.#store.directoryFor(own.revision, JSON.stringify(own.inputs), index);
       const contents = await directory.read();
       if (contents.plan === undefined) {

@@ -117,7 +117,7 @@ export class UnfinishedWork {
     const dropped = once(signal, "abort");
     const startMs = performance.now();
     let links = [...registry.links()];
-    for (let hasLogged = false; links.length > 0 && !signal.aborted; ) {
+    for (let hasLogged = false; links.length > 0 && !signal.aborted;) {
       const replies = Promise.all(links.map((link) => this.#pendingWorkOf(link)));
       await Promise.race([replies, dropped]);
       if (signal.aborted) return;

@@ -226,7 +226,7 @@ function partitionsOf(
   let first = 0;
   for (const block of blocks) {
     let rows: unknown[] | undefined;
-    for (let from = 0; from < block.rows; ) {
+    for (let from = 0; from < block.rows;) {
       while (sliceStart(length, count, partition + 1) <= first + from) partition++;
       const until = Math.min(block.rows, sliceStart(length, count, partition + 1) - first);
       if (until - from < block.rows) rows ??= decodeRows(block.read(), classes);

@@ -225,7 +225,7 @@ function failing(error: unknown): StoredBlock {
 type Transfer = (descriptor: number, bytes: Uint8Array, offset: number, length: number, position: number) => number;
 
 function transfer(move: Transfer, descriptor: number, bytes: Uint8Array, position: number): Uint8Array {
-  for (let done = 0; done < bytes.length; ) {
+  for (let done = 0; done < bytes.length;) {
     const moved = move(descriptor, bytes, done, Math.min(bytes.length - done, TRANSFER_BYTES_MAX), position + done);
     assert(moved > 0, "the file of a source has all its blocks");
     done += moved;

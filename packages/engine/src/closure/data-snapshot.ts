@@ -70,7 +70,7 @@ export class DataSnapshot {
   /** Whether an object has changed in a way that counts. `added` has the members that were missing, null or undefined. */
   hasChange(counts: (change: DataChange, added: readonly unknown[]) => boolean): boolean {
     for (const page of this.#pages) {
-      for (let at = 0; at < page.length; ) {
+      for (let at = 0; at < page.length;) {
         const object = page[at] as object;
         const count = page[at + 1] as number;
         const members = membersOf(object, this.#records);

@@ -47,16 +47,7 @@ export interface ListType extends Nullable {
   readonly item: ColumnType;
 }
 export type VectorElement =
-  | "Int8"
-  | "Uint8Clamped"
-  | "Int16"
-  | "Uint16"
-  | "Int32"
-  | "Uint32"
-  | "Float32"
-  | "Float64"
-  | "BigInt64"
-  | "BigUint64";
+  "Int8" | "Uint8Clamped" | "Int16" | "Uint16" | "Int32" | "Uint32" | "Float32" | "Float64" | "BigInt64" | "BigUint64";
 export interface VectorType extends Nullable {
   readonly kind: "vector";
   readonly element: VectorElement;

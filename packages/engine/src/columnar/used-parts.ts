@@ -7,11 +7,7 @@ import { type ColumnType, isImmutable, type ListType } from "./column-type.js";
  * any other type is needed whole, unless it is `unused`. Of a `tested` value, only its truthiness is read.
  */
 export type UsedParts =
-  | "all"
-  | "unused"
-  | "tested"
-  | { readonly fields: Readonly<Record<string, UsedParts>> }
-  | { readonly item: UsedParts };
+  "all" | "unused" | "tested" | { readonly fields: Readonly<Record<string, UsedParts>> } | { readonly item: UsedParts };
 
 /** Returns the used parts of an object's field. */
 export function partsOfField(parts: UsedParts, name: string): UsedParts {

@@ -66,9 +66,7 @@ export interface OperatorFacts {
 
 /** A tuple, a list of any length, or a row of an input. `part` selects the key or the value of that row. */
 export type RowLayout =
-  | readonly RowLayout[]
-  | { readonly each: RowLayout }
-  | { readonly input: number; readonly part?: 0 | 1 };
+  readonly RowLayout[] | { readonly each: RowLayout } | { readonly input: number; readonly part?: 0 | 1 };
 
 export const KEY_OF_INPUT: RowLayout = { input: 0, part: 0 };
 export const ROWS_OF_TWO_INPUTS: RowLayout = [{ input: 0 }, { input: 1 }];
@@ -81,14 +79,7 @@ export const LIST_OF_ROWS: RowLayout = { each: { input: 0 } };
  * - `inputAsKeys`, `inputAsValues`: they are pairs, and that part of them is a row of its input.
  */
 export type RowOrigin =
-  | "nowhere"
-  | "inputs"
-  | "firstInput"
-  | "inputKeys"
-  | "inputValues"
-  | "inputAsKeys"
-  | "inputAsValues"
-  | RddNode;
+  "nowhere" | "inputs" | "firstInput" | "inputKeys" | "inputValues" | "inputAsKeys" | "inputAsValues" | RddNode;
 
 /** The facts of a function that gets a partition as an iterator. They are safe for any operator that keeps its partitions. */
 export const PARTITION_FUNCTION_FACTS: OperatorFacts = {

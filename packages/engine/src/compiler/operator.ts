@@ -207,11 +207,7 @@ export interface SinkFragments {
  * `alias` passes on a parent's partition, and `exchange` is a shuffle.
  */
 export type Operator<P> =
-  | SourceOperator<P>
-  | RowOperator<P>
-  | PartitionOperator<P>
-  | AliasOperator<P>
-  | ExchangeOperator<P>;
+  SourceOperator<P> | RowOperator<P> | PartitionOperator<P> | AliasOperator<P> | ExchangeOperator<P>;
 export type AnyOperator = Operator<never>;
 
 /** An action's sink and its parameters. Like a node, it is immutable data. */

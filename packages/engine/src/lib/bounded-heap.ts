@@ -54,7 +54,7 @@ export class BoundedHeap<T, K = T> {
 
   #up(from: number): void {
     const entries = this.#entries;
-    for (let at = from; at > 0; ) {
+    for (let at = from; at > 0;) {
       const parent = (at - 1) >>> 1;
       if (this.#order(entries[at]!, entries[parent]!) <= 0) return;
       this.#swap(at, parent);
@@ -64,7 +64,7 @@ export class BoundedHeap<T, K = T> {
 
   #down(): void {
     const entries = this.#entries;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       let largest = at;
       for (let child = 2 * at + 1; child <= 2 * at + 2; child++) {
         if (child < entries.length && this.#order(entries[child]!, entries[largest]!) > 0) largest = child;

@@ -23,8 +23,7 @@ const CHAIN_SOURCE = "(function (t, b, p) { return t.runs.chain(p.chain, t.input
 
 /** A value of the stage's programs. One that is known only after `prepare` has not been captured yet. */
 export type StageBinding =
-  | { readonly location: BindingLocation }
-  | { readonly node: RddNode; readonly lateIndex: number };
+  { readonly location: BindingLocation } | { readonly node: RddNode; readonly lateIndex: number };
 
 export interface StageCompiler {
   readonly optimizations: Optimizations;

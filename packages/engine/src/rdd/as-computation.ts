@@ -25,7 +25,7 @@ export async function* asComputation<T>(
   const end = () => offer({ done: true, value: undefined });
   finished.then(end, end);
   try {
-    for (let step = await first; step.done !== true; ) {
+    for (let step = await first; step.done !== true;) {
       yield step.value;
       const next = nextStep();
       resume(true);

@@ -92,7 +92,7 @@ export function iterate<T>(
           block,
           (options && optionsToCallSite.get(options)) ?? site,
         ) as readonly T[];
-        for (at = 0; at < rows.length; ) yield rows[at++] as T;
+        for (at = 0; at < rows.length;) yield rows[at++] as T;
         rows = [];
       }
     } catch (error) {

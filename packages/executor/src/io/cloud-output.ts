@@ -38,7 +38,7 @@ export class CloudDestination implements OutputDestination {
   }
 
   write(bytes: Uint8Array): void {
-    for (let rest = bytes; rest.length > 0; ) {
+    for (let rest = bytes; rest.length > 0;) {
       const room = PART_BYTES * Math.ceil(this.#partNumber / PARTS_PER_SIZE) - this.#partBytes;
       if (room === 0) this.#startNextPart();
       const piece = rest.subarray(0, room);

@@ -64,7 +64,7 @@ export class CompressedInput {
     const dictionaryIdBytes = (1 << (flags & 3)) >> 1;
     const contentSizeBytes = flags >> 6 === 0 ? Number(isSingleSegment) : 1 << (flags >> 6);
     yield* this.#exactly(windowBytes + dictionaryIdBytes + contentSizeBytes);
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const header = await this.#read(3);
       yield header;
       const fields = header.readUIntLE(0, 3);
@@ -82,7 +82,7 @@ export class CompressedInput {
   }
 
   async *#exactly(count: number): AsyncGenerator<Buffer> {
-    for (let left = count; left > 0; ) {
+    for (let left = count; left > 0;) {
       if (!(await this.hasMore())) throw new FormatError("unexpected end of file");
       const piece = this.#take(left);
       left -= piece.length;

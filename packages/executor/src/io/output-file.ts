@@ -95,7 +95,7 @@ export class LocalDestination implements OutputDestination {
   }
 
   write(bytes: Uint8Array): void {
-    for (let at = 0; at < bytes.byteLength; ) {
+    for (let at = 0; at < bytes.byteLength;) {
       at += outputStep(this.path, () =>
         writeSync(this.#descriptor, bytes, at, Math.min(PIECE_BYTES_MAX, bytes.byteLength - at)),
       );

@@ -47,7 +47,7 @@ export function* readBzip2File(path: string, chunks = readPlainFile({ path, star
 }
 
 function* readStream(input: BitReader, path: string): Generator<Uint8Array> {
-  for (let combined = 0; ; ) {
+  for (let combined = 0; ;) {
     if (!input.has(MARKER_BITS + CHECKSUM_BITS)) throw damaged(path, "it is truncated");
     const marker = input.peek(0, MARKER_BITS);
     const checksum = input.peek(MARKER_BITS, CHECKSUM_BITS);

@@ -96,7 +96,7 @@ class BroadcastDownload {
   }
 
   async #work(): Promise<void> {
-    for (let waits = 1; !this.#closed; ) {
+    for (let waits = 1; !this.#closed;) {
       const assignment = await this.#next();
       if (assignment.kind === "done") return;
       if (assignment.kind === "piece") {

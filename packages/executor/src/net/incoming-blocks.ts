@@ -179,7 +179,7 @@ async function* checkedPieces(
   more: AsyncIterator<Uint8Array>,
   checker: SegmentChecker,
 ): AsyncGenerator<Uint8Array> {
-  for (let piece = first; ; ) {
+  for (let piece = first; ;) {
     checker.take(piece);
     yield piece;
     const { value, done } = await more.next();

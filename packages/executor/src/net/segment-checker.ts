@@ -19,7 +19,7 @@ export class SegmentChecker {
 
   take(piece: Uint8Array): void {
     const { offsets } = this.#index;
-    for (let from = 0; from < piece.byteLength; ) {
+    for (let from = 0; from < piece.byteLength;) {
       const end = offsets[this.#segment + 1];
       if (end === undefined) throw damaged("is longer than its index says");
       const until = Math.min(piece.byteLength, from + end - this.#at);

@@ -52,7 +52,7 @@ export class WorkStealing {
 
   /** Answers the requests that no longer have to wait. One answer can make another possible. */
   wake(): void {
-    for (let waiting = Number.NaN; waiting !== this.#slotIdToRetry.size; ) {
+    for (let waiting = Number.NaN; waiting !== this.#slotIdToRetry.size;) {
       waiting = this.#slotIdToRetry.size;
       for (const [slotId, retry] of this.#slotIdToRetry) {
         if (retry()) this.#slotIdToRetry.delete(slotId);

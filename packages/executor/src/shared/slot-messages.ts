@@ -340,5 +340,4 @@ export type SlotReply = SlotReplies[keyof SlotReplies];
 
 /** A message on the reply port. */
 export type ReplyMessage =
-  | { readonly call: number; readonly value: SlotReply }
-  | { readonly call: number; readonly failure: Failure };
+  { readonly call: number; readonly value: SlotReply } | { readonly call: number; readonly failure: Failure };

@@ -16,7 +16,7 @@ const table = (...outputs: (readonly number[] | undefined)[]) =>
 
 function readBy(outputs: OutputTable, reducePartition: number, from = 0): number[] {
   const read: number[] = [];
-  for (let next = outputs.next(reducePartition, from); next !== undefined; ) {
+  for (let next = outputs.next(reducePartition, from); next !== undefined;) {
     read.push(next.mapPartition);
     next = outputs.next(reducePartition, next.mapPartition + 1);
   }

@@ -27,7 +27,7 @@ export class OutputTable {
     const { of: mapPartitions, starts } = this.#writers;
     const end = starts[reducePartition + 1] ?? 0;
     let at = starts[reducePartition] ?? 0;
-    for (let high = end; at < high; ) {
+    for (let high = end; at < high;) {
       const middle = (at + high) >>> 1;
       if (mapPartitions[middle]! < from) at = middle + 1;
       else high = middle;

@@ -74,7 +74,7 @@ function planRead(channel: Channel, table: OutputTable, read: SegmentRead, from:
   const until = read.mapRange?.[1] ?? Number.POSITIVE_INFINITY;
   const order: (number | MapStatus)[] = [];
   const outputs: MapStatus[] = [];
-  for (let next = from; ; ) {
+  for (let next = from; ;) {
     const output = table.next(reducePartition, next);
     if (output === undefined || output.mapPartition >= until) break;
     assert(output.mapPartition >= next, "all outputs are present and indexed by map partition");

@@ -69,7 +69,7 @@ export class CsvQuotes {
 
   /** Reads through the next CR or LF outside quotes, and returns the index after it. Returns -1 if the bytes end first. */
   readLine(bytes: Uint8Array, from: number): number {
-    for (let at = from; at < bytes.length; ) {
+    for (let at = from; at < bytes.length;) {
       // Only a quote ends a quoted field. A split is also read as if it began in one, and most files have no quote.
       if (this.#state === "inside" && this.#escape < 0) at = indexOrEnd(bytes, this.#quote, at);
       if (at === bytes.length) break;
@@ -82,7 +82,7 @@ export class CsvQuotes {
 
   /** Reads the rest of the bytes. It is much faster than `readLine`, because it jumps from quote to quote. */
   skip(bytes: Uint8Array, from: number): void {
-    for (let at = from; at < bytes.length; ) {
+    for (let at = from; at < bytes.length;) {
       const end = Math.min(indexOrEnd(bytes, this.#quote, at) + 1, bytes.length);
       if (this.#escape < 0) {
         // Before the quote, only the last byte that is not an allowed space determines the state.

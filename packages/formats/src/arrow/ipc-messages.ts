@@ -54,7 +54,7 @@ function streamLayout(input: RandomAccess): IpcLayout {
     schema: first.message.header(),
     *blocks() {
       // A stream ends with a marker or with its last message.
-      for (let offset = first.length; offset < input.size; ) {
+      for (let offset = first.length; offset < input.size;) {
         const found = readMessage(input, offset);
         if (found === undefined) return requireEnd(input, offset);
         if (found.message.isSchema()) throw damagedFile(input.path, `it has a second schema at byte ${offset}`);

@@ -54,7 +54,7 @@ function decompressBlock(block: Buffer, output: Uint8Array, start: number): numb
     const token = block.readUInt8(at++);
     const literalCount = readLength(token >> 4);
     if (at + literalCount > block.length || end + literalCount > output.length) break;
-    for (const until = at + literalCount; at < until; ) output[end++] = block[at++]!;
+    for (const until = at + literalCount; at < until;) output[end++] = block[at++]!;
     if (at === block.length) return end;
     const distance = block.readUInt16LE(at);
     at += 2;

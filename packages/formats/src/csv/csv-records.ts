@@ -45,7 +45,7 @@ export function* csvRecords(text: string, quoting: Quoting): Generator<CsvRecord
       const quoted: number[] = [];
       let hasStrayQuote = false;
       field.lastIndex = start;
-      for (let isLast = false; !isLast; ) {
+      for (let isLast = false; !isLast;) {
         const [, inQuotes, bare = "", separator] = field.exec(text) ?? [];
         if (inQuotes !== undefined) quoted.push(fields.length);
         hasStrayQuote ||= bare.trimStart().startsWith(quote);

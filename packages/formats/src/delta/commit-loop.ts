@@ -37,7 +37,7 @@ export async function createCommit(plan: DeltaPlan, footprint: Footprint, change
   let version = (state?.version ?? -1) + 1;
   // A version is also free if the table was replaced, or if its commit has expired. The one before it is then gone too.
   let anchor: InputFile | undefined = state?.anchor;
-  for (let failures = 0; failures < FREE_VERSION_ATTEMPTS; ) {
+  for (let failures = 0; failures < FREE_VERSION_ATTEMPTS;) {
     const winner = await readCommit(table, version);
     if (winner?.some(({ commitInfo }) => commitInfo?.["txnId"] === txnId)) return version;
     if (winner !== undefined) {

@@ -32,7 +32,7 @@ export async function versionAt(files: FileSystem, table: string, timestamp: Dat
   // The commits from `end` on record a later time. Those without a recorded time come before the others.
   let end = commits.length;
   if (end > 0 && (await recordedMs(end - 1)) !== undefined) {
-    for (let start = 0; start < end; ) {
+    for (let start = 0; start < end;) {
       const middle = (start + end) >>> 1;
       if (((await recordedMs(middle)) ?? wantedMs) <= wantedMs) start = middle + 1;
       else end = middle;

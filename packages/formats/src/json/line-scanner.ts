@@ -102,7 +102,7 @@ export class LineScanner {
     const { values } = this;
     for (let index = 0; index < values.length; index++) values[index] = undefined;
     this.orderedCount = 0;
-    for (let previous = this.#start; ; ) {
+    for (let previous = this.#start; ;) {
       let member = previous.next;
       if (member === undefined || !this.#skipMember(member)) {
         const isFirst = previous === this.#start;
@@ -245,7 +245,7 @@ export class LineScanner {
     const start = this.#at;
     let end = start;
     // A number ends at a space, a comma or either closing bracket.
-    for (let byte = bytes[end]!; byte > SPACE && byte !== COMMA && (byte | 32) !== CLOSE_OBJECT; ) byte = bytes[++end]!;
+    for (let byte = bytes[end]!; byte > SPACE && byte !== COMMA && (byte | 32) !== CLOSE_OBJECT;) byte = bytes[++end]!;
     this.#at = end;
     const first = bytes[start] === MINUS ? start + 1 : start;
     const hasLeadingZero = bytes[first] === ZERO && end > first + 1 && bytes[first + 1] !== POINT;

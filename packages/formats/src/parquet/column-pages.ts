@@ -132,7 +132,7 @@ export class ColumnPages {
     if (vector !== undefined) return vector;
     const plain = { ...header, compressed_page_size: page.length, uncompressed_page_size: page.length };
     const reader = { view: viewOf(page), offset: 0 };
-    const values = readPage(reader, plain, decoder, this.dictionary, undefined, 0).data as DecodedArray;
+    const values = readPage(reader, plain, decoder, this.dictionary, 0).data as DecodedArray;
     if (header.type === "DICTIONARY_PAGE") return convert(values, decoder);
     if (dataHeaderOf(header)!.encoding.endsWith("_DICTIONARY") && Array.prototype.includes.call(values, undefined))
       throw this.damaged("refers to a value that its dictionary does not have");

@@ -27,7 +27,7 @@ export class RunReader {
 
   /** Writes the next `count` values to the start of `output`. Throws if the bytes end first. */
   read(output: Uint32Array, count: number): void {
-    for (let filled = 0; filled < count; ) {
+    for (let filled = 0; filled < count;) {
       if (this.#left === 0) this.#startRun();
       const end = Math.min(count, filled + this.#left);
       if (this.#repeated === undefined) this.#unpack(output, filled, end);
@@ -65,7 +65,7 @@ export class RunReader {
     let used = this.#bit % 8;
     for (let index = from; index < until; index++) {
       let value = 0;
-      for (let have = 0; have < width; ) {
+      for (let have = 0; have < width;) {
         const taken = Math.min(8 - used, width - have);
         value |= ((bytes[at]! >> used) & ((1 << taken) - 1)) << have;
         have += taken;

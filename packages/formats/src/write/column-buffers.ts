@@ -4,14 +4,7 @@
  */
 
 type Values =
-  | Uint8Array
-  | Int8Array
-  | Int16Array
-  | Uint16Array
-  | Int32Array
-  | Uint32Array
-  | Float32Array
-  | Float64Array;
+  Uint8Array | Int8Array | Int16Array | Uint16Array | Int32Array | Uint32Array | Float32Array | Float64Array;
 export type ColumnValues = Values | BigInt64Array | BigUint64Array;
 export type ValuesConstructor = new (length: number) => ColumnValues;
 

@@ -59,7 +59,7 @@ export function addValues(
 
 export function mergeSketches(a: ValueSketch, b: ValueSketch, maxBuckets: number): ValueSketch {
   const merged = emptySketch(Math.max(a.droppedBits, b.droppedBits));
-  for (let i = 0, j = 0; i < a.min.length || j < b.min.length; ) {
+  for (let i = 0, j = 0; i < a.min.length || j < b.min.length;) {
     if (j === b.min.length || (i < a.min.length && a.min[i]! <= b.min[j]!))
       append(merged, a.min[i]!, a.max[i]!, a.counts[i++]!);
     else append(merged, b.min[j]!, b.max[j]!, b.counts[j++]!);
@@ -72,7 +72,7 @@ function coarsen(sketch: ValueSketch, maxBuckets: number): ValueSketch {
   const boundariesByBits = new Int32Array(65);
   for (let i = 1; i < sketch.min.length; i++) boundariesByBits[differingBits(sketch.min[i - 1]!, sketch.min[i]!)]!++;
   let { droppedBits } = sketch;
-  for (let buckets = sketch.min.length; buckets > maxBuckets; ) buckets -= boundariesByBits[++droppedBits]!;
+  for (let buckets = sketch.min.length; buckets > maxBuckets;) buckets -= boundariesByBits[++droppedBits]!;
   return mergeSketches(sketch, emptySketch(droppedBits), maxBuckets);
 }
 

@@ -71,7 +71,7 @@ function minHash({ inputCol, seed }: LshSettings): HashFamily {
     },
     distance({ indices: a }, { indices: b }) {
       let shared = 0;
-      for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+      for (let i = 0, j = 0; i < a.length && j < b.length;) {
         const difference = a[i]! - b[j]!;
         if (difference === 0) shared++;
         if (difference <= 0) i++;
@@ -108,7 +108,7 @@ function randomProjection({ inputCol, seed }: LshSettings, bucketLength: number)
     read: (row, size) => nonZerosOf(readVector(row, inputCol, size)),
     distance(a, b) {
       let total = 0;
-      for (let i = 0, j = 0; i < a.indices.length || j < b.indices.length; ) {
+      for (let i = 0, j = 0; i < a.indices.length || j < b.indices.length;) {
         const ofA = i < a.indices.length ? a.indices[i]! : a.size;
         const ofB = j < b.indices.length ? b.indices[j]! : b.size;
         total += ((ofA <= ofB ? a.values[i++]! : 0) - (ofB <= ofA ? b.values[j++]! : 0)) ** 2;

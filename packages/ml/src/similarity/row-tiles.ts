@@ -112,7 +112,7 @@ export function squaredDistanceOf(a: RowTile, aRow: number, b: RowTile, bRow: nu
   const aEnd = a.sparse?.starts[aRow + 1] ?? aStart + size;
   const bEnd = b.sparse?.starts[bRow + 1] ?? bStart + size;
   let total = 0;
-  for (let i = aStart, j = bStart; i < aEnd || j < bEnd; ) {
+  for (let i = aStart, j = bStart; i < aEnd || j < bEnd;) {
     const aIndex = i < aEnd ? (a.sparse?.indices[i] ?? i - aStart) : size;
     const bIndex = j < bEnd ? (b.sparse?.indices[j] ?? j - bStart) : size;
     let difference = 0;

@@ -182,7 +182,7 @@ function* compareCell(join: Join, [[bucket], members]: [Cell, Member[]]): Genera
 }
 
 function lowestShared(a: readonly number[], b: readonly number[]): number | undefined {
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+  for (let i = 0, j = 0; i < a.length && j < b.length;) {
     if (a[i] === b[j]) return a[i];
     if (a[i]! < b[j]!) i++;
     else j++;

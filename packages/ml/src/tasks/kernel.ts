@@ -102,7 +102,7 @@ export async function aggregate<Args, T, State>(
   const fitting = Math.floor(MAX_BYTES_ON_DRIVER / (aggregator.maxBytes?.(args) ?? estimateSize(zero)));
   const maxStates = Math.min(Math.max(fitting, 1), MAX_STATES_PER_MERGE);
   let states = aggregatePartitions(run, rdd, aggregator, args);
-  for (let count = numPartitions; count > maxStates; ) {
+  for (let count = numPartitions; count > maxStates;) {
     const groupSize = Math.min(Math.max(Math.ceil(count / maxStates), 4), MAX_STATES_PER_MERGE);
     count = Math.ceil(count / groupSize);
     const groups = shuffleBlocks(applyKernel(run.name, states, sendState<State>, groupSize), count, { name: run.name });

@@ -1,6 +1,6 @@
 /**
- * Keeps a filter that calls a user's function where it was written. DuckDB would move it below a join or a DISTINCT, where
- * the function gets other rows. It does not move a projection with such a call, so the condition becomes a column.
+ * Keeps a filter that calls a user's function where it was written. Below a join or a DISTINCT, the function would get
+ * other rows. DuckDB does not move a projection with such a call, so the condition becomes a column.
  */
 
 import { GENERATED_PREFIX } from "../base/sql-text.js";

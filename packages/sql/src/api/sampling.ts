@@ -32,7 +32,7 @@ export function fractionOfStratum(
   return branches.length === 0 ? 0 : call("CASE", ...branches, double(0));
 }
 
-/** Keeps each row with a probability. DuckDB would move a plain filter on `random()` below a DISTINCT or an EXCEPT. */
+/** Keeps each row with a probability. The draw is a column, so that no optimizer moves it below a DISTINCT or an EXCEPT. */
 export function randomRows(input: Frame, fraction: Fraction): Frame {
   return withDrawIn(project(input, [...itemsOf(input), { name: DRAW, value: call("rand") }]), 0, fraction);
 }

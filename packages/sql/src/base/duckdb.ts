@@ -8,7 +8,7 @@ import { nullValueHint } from "volley/internal";
 const PACKAGE = "@duckdb/node-api";
 
 /** The version is exact because the form of DuckDB's plans is not a stable interface. See docs/internals/duckdb.md. */
-const VERSION = "2.0.0-r.1";
+const VERSION = "2.0.1-r.2";
 
 /** The settings of every instance: one thread, and no extensions other than the built-in ones. */
 export const BASE_SETTINGS = {

@@ -44,14 +44,7 @@ import { writeQuery } from "./save.js";
  * @experimental
  */
 export type RefreshReason =
-  | "requested"
-  | "created"
-  | "unversioned"
-  | "upgraded"
-  | "definition"
-  | "modified"
-  | "expired"
-  | "untraced";
+  "requested" | "created" | "unversioned" | "upgraded" | "definition" | "modified" | "expired" | "untraced";
 
 /**
  * What `DeltaTable.refresh` has done.

@@ -180,7 +180,7 @@ function forgetComputedCollections(tree: QueryTree, declared: Map<string, ValueT
 function declareAliases(tree: QueryTree, declared: Map<string, ValueType>): void {
   const aliased = findAll(tree, isExpression).filter(({ alias, column_names }) => alias && column_names !== undefined);
   // An alias may be that of another alias.
-  for (let size = 0; size < declared.size; ) {
+  for (let size = 0; size < declared.size;) {
     size = declared.size;
     for (const { alias = "", column_names = [] } of aliased) {
       const type = declared.get(column_names.at(-1)!.toLowerCase());

@@ -4,8 +4,7 @@ import type { Analyzer } from "../analysis/analyzer.js";
 import { resolveTypes } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { callUserFunction, scalarFunction, tryNulls, type UserFunction } from "../task/user-functions.js";
-import { keepByteOrderMarks } from "../types/byte-order-mark.js";
-import { listType, type SqlType, transferType } from "../types/sql-type.js";
+import { type SqlType, toTransfer } from "../types/sql-type.js";
 
 let lastId = 0;
 
@@ -48,13 +47,7 @@ export class FunctionDefinition {
     });
     await analyzer.withConnection(async (connection) => connection.registerScalarFunction(standIn));
     const parameters = args.map((_, index) => `argument${index + 1}`);
-    const casts = args.map((type, index) => {
-      const cast = `CAST(CAST(${parameters[index]} AS ${type.sql}) AS ${transferType(type).sql})`;
-      const kept = keepByteOrderMarks(cast, type);
-      if (kept === cast || type.id !== "STRUCT") return kept;
-      // The expression for a struct would evaluate the argument once per field, but that for a list does not.
-      return `list_extract(${keepByteOrderMarks(`list_value(${cast})`, listType(type))}, 1)`;
-    });
+    const casts = args.map((type, index) => toTransfer(`CAST(${parameters[index]} AS ${type.sql})`, type));
     const body = `CAST(${signature.name}(${casts.join(", ")}) AS ${returns.sql})`;
     const definition = `CREATE MACRO IF NOT EXISTS ${this.macro}(${parameters.join(", ")}) AS ${body}`;
     await analyzer.query(definition);

@@ -25,9 +25,8 @@ import { piecesSelect } from "../sources/table.js";
 import { INGESTED, type IngestSpec } from "../task/ingest-rows.js";
 import type { Output } from "../task/outputs.js";
 import { type StepSpec, TIMED } from "../task/run-step.js";
-import { toTransfer } from "../types/byte-order-mark.js";
 import { encode } from "../types/exchange-encoding.js";
-import { containsType, type Field, isOneOf } from "../types/sql-type.js";
+import { containsType, type Field, isOneOf, toTransfer } from "../types/sql-type.js";
 import { stateType } from "../types/state-values.js";
 import { rolesAfter, type TimeRole, type TimeRoles, withLateWatermark } from "./event-time.js";
 import { splitAggregation } from "./partial-aggregates.js";
@@ -203,7 +202,7 @@ class Splitter {
     const items = columns.map(({ type }, index) => {
       if (containsType(type, (part) => isOneOf(part, "UNION", "TUPLE", "VARIANT")))
         throw notOnStreams(`the type ${type.sql} in its state`, "Cast the column, or drop it first");
-      return `${toTransfer(`step.c${index}`, type, stateType(type))} AS c${index}`;
+      return `CAST(step.c${index} AS ${stateType(type).sql}) AS c${index}`;
     });
     const rows = `SELECT CAST(coalesce(${closing}, ${Number.MAX_SAFE_INTEGER}) AS DOUBLE) AS time, ${items.join(", ")} FROM ${numbered(sql, columns)}`;
     await this.#addStep(rows, { kind: "state", columns }, state);

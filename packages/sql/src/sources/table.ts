@@ -65,8 +65,7 @@ export interface Action {
 
 /** The schema that the user has passed: a zod schema, or DuckDB's type names by column, in the order of the columns. */
 export type GivenSchema =
-  | ({ readonly kind: "zod" } & ZodColumns)
-  | { readonly kind: "names"; readonly types: ReadonlyMap<string, string> };
+  ({ readonly kind: "zod" } & ZodColumns) | { readonly kind: "names"; readonly types: ReadonlyMap<string, string> };
 
 /** The rows of a table that holds the result of a query. */
 export interface StoredRows {

@@ -25,7 +25,7 @@ export interface DeltaPiece extends Piece {
 /** Returns the further options of COPY, each after a comma. */
 export function deltaCopyOptions({ stored, hasOneRowGroupPerFile }: DeltaFileLayout): string {
   const hasIds = stored.some(({ fieldId }) => fieldId !== undefined);
-  // DuckDB ignores a limit of row groups beside one of bytes, and never splits a row group for either.
+  // DuckDB never splits a row group for either limit.
   const limit = hasOneRowGroupPerFile ? "ROW_GROUPS_PER_FILE 1" : `FILE_SIZE_BYTES ${FILE_BYTES}`;
   return `, ${limit}${hasIds ? `, FIELD_IDS {${stored.map(fieldIds).join(", ")}}` : ""}`;
 }

@@ -3,8 +3,6 @@
 import type { DuckDBMapValue, DuckDBValue } from "@duckdb/node-api";
 import type { DeltaFileLayout, FieldStatistics, TableField, TableType } from "volley/formats";
 import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
-import { keepByteOrderMarks } from "../types/byte-order-mark.js";
-import { scalarType } from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** See `FieldStatistics`. */
@@ -18,15 +16,14 @@ interface DataFile {
 }
 
 /**
- * Returns the statistics of each indexed field, by the path of the file. DuckDB reports no bounds of a field that is null
- * throughout a row group, or has long text without ASCII, so those are computed from the file.
+ * Returns the statistics of each indexed field, by the path of the file. DuckDB reports no bounds of a field that has
+ * long text without ASCII, so those are computed from the file.
  */
 export async function statisticsOfFiles(
   { indexed }: DeltaFileLayout,
   files: readonly DataFile[],
   connection: KernelConnection,
 ): Promise<Map<string, FieldStatistics[]>> {
-  const hasBadStrings = await hasByteOrderMarks(files, connection);
   const pathToStatistics = new Map<string, FieldStatistics[]>();
   for (const file of files) {
     const reported = mapOf(file.statistics);
@@ -41,7 +38,7 @@ export async function statisticsOfFiles(
       const max = text("max");
       if (text("has_nan") === "true" || nullCount === file.rows || isNamed(type, "binary"))
         statistics.push({ nullCount });
-      else if (min === undefined || max === undefined || (hasBadStrings && isNamed(type, "string")))
+      else if (min === undefined || max === undefined)
         statistics.push({ nullCount, ...(await computeBounds(file, path, connection)) });
       else statistics.push({ nullCount, min, max });
     }
@@ -63,18 +60,8 @@ async function computeBounds(file: DataFile, path: readonly TableField[], connec
 }
 
 function boundText(sql: string, type: TableType): string {
-  if (isNamed(type, "string")) return keepByteOrderMarks(`left(${sql}, ${STRING_CHARACTERS})`, scalarType("VARCHAR"));
+  if (isNamed(type, "string")) return `left(${sql}, ${STRING_CHARACTERS})`;
   return isNamed(type, "timestamp") ? `timezone('UTC', ${sql})::VARCHAR || '+00'` : `${sql}::VARCHAR`;
-}
-
-/** Whether a bound begins with U+FEFF. DuckDB's client drops that character, so the reported bound would be wrong. */
-async function hasByteOrderMarks(files: readonly DataFile[], connection: KernelConnection): Promise<boolean> {
-  if (files.length === 0) return false;
-  const result = await connection.run(
-    `SELECT 1 FROM parquet_metadata(${fileList(files.map(({ path }) => path))})
-     WHERE starts_with(stats_min_value, chr(65279)) OR starts_with(stats_max_value, chr(65279)) LIMIT 1`,
-  );
-  return (await result.getRows()).length > 0;
 }
 
 function columnSql(path: readonly TableField[]): string {

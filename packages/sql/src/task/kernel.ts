@@ -142,7 +142,7 @@ export class KernelConnection {
     }
     await connection.configure({
       TimeZone: timeZone,
-      // Late materialization fails with an internal error on a limit over a filter on `file_row_number` or `file_index`.
+      // run-fragment.ts enables late materialization where it is safe.
       disabled_optimizers: `${FAULTY_OPTIMIZERS},late_materialization`,
       // For a file with structs, it reads several times the bytes that a selective query needs.
       disable_parquet_prefetching: "true",

@@ -106,7 +106,7 @@ async function copyRange(path: string, read: ReadRange, start: number, end: numb
   try {
     for (let position = start; position < end; position += COPY_BYTES) {
       const bytes = await read(position, Math.min(COPY_BYTES, end - position));
-      for (let written = 0; written < bytes.length; ) {
+      for (let written = 0; written < bytes.length;) {
         written += writeSync(descriptor, bytes, written, bytes.length - written, position + written);
       }
     }

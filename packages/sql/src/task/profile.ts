@@ -50,7 +50,7 @@ export async function startProfile(connection: KernelConnection, scans: readonly
     const profile: ProfileJson = existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {};
     await connection.run("RESET enable_profiling");
     let rowsScanned = 0;
-    for (const pending = [...(profile.operator ?? [])]; pending.length > 0; ) {
+    for (const pending = [...(profile.operator ?? [])]; pending.length > 0;) {
       const operator = pending.pop()!;
       pending.push(...(operator.children ?? []));
       const names = `${operator.extra_info?.["Filename(s)"]},`;

@@ -244,12 +244,11 @@ async function run(
 
   const files = scans.flat();
   const copies = files.filter(({ localPath, part }) => localPath !== part.file.path);
-  // Late materialization also fails with an internal error on a filter on a field of a struct.
+  // Late materialization can fail with an internal error on a filter on a field of a struct.
   const hasNested = spec.inputs.some(
     ({ reader }) => reader.kind === "files" && reader.selected.some(({ column }) => column.type.children.length > 0),
   );
-  if (spec.whole !== undefined && !hasNested && !/file_row_number|file_index/.test(sql))
-    await connection.configure({ disabled_optimizers: FAULTY_OPTIMIZERS });
+  if (spec.whole !== undefined && !hasNested) await connection.configure({ disabled_optimizers: FAULTY_OPTIMIZERS });
   const finishProfile = await startProfile(connection, scans);
   const scan = currentScan();
   connection.onProgress = (share) => scan.showShare(share);
@@ -295,8 +294,8 @@ export function queryOfPieces(select: string, paths: readonly string[]): string 
 }
 
 /**
- * Copies and exchanges are read once, so caching only their footers would just take memory. DuckDB compares modification
- * times in whole seconds, so it could keep the old footer of a rewritten file.
+ * Copies and exchanges are read once, so caching only their footers would just take memory. DuckDB keeps the old footer of
+ * a file that is rewritten with the same modification time.
  */
 function canCacheFooters({ parts }: Received, { kernel: { pathToVersion } }: KernelConnection): boolean {
   const localPaths = [...parts].flatMap(([{ reader }, own]) =>

@@ -102,7 +102,7 @@ function unlessNull(sql: string, value: string): string {
   return `CASE WHEN ${sql} IS NOT NULL THEN ${value} END`;
 }
 
-/** DuckDB's Node client cannot declare a table with such a column, so a query is planned over its encoded values. */
+/** A query is planned over the encoded values of such a column. */
 export function containsVariant(type: SqlType): boolean {
   return type.id === "VARIANT" || type.children.some((child) => containsVariant(child.type));
 }

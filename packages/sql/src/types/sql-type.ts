@@ -212,6 +212,11 @@ export function transferType(type: SqlType): SqlType {
   }
 }
 
+/** Returns the expression by which a query passes a value of `type` to JavaScript. */
+export function toTransfer(sql: string, type: SqlType): string {
+  return `CAST(${sql} AS ${transferType(type).sql})`;
+}
+
 /** Returns the binding's object for a result of `transferType`. */
 export function nativeType(type: SqlType): DuckDBType {
   const api = duckdb();

@@ -186,7 +186,7 @@ export function s3Client(settings: ResolveSettings<S3Settings>, hooks: Connectio
           // MinIO matches only whole keys against the prefix.
           const Prefix = hasCustomEndpoint || key === "" ? undefined : `${key}/`;
           const uploads: OpenUpload[] = [];
-          for (let markers = {}; ; ) {
+          for (let markers = {}; ;) {
             const page = await s3.listMultipartUploads({ Bucket: bucket, Prefix, ...markers });
             for (const { Key, UploadId = "" } of page.Uploads ?? [])
               uploads.push({ path: `${root}/${Key}`, uploadId: UploadId });

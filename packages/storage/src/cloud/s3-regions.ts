@@ -54,7 +54,7 @@ export class RegionalClients {
     for (const client of [...this.#regionToClient.values(), ...this.#retired]) client.destroy();
   }
 
-  /** The SDK caches a failure to create the session of a directory bucket, and throws that same error for every later request. */
+  /** SDK 3.1194 caches a failure to create the session of a directory bucket, and throws that same error for every later request. */
   #retireIfStuck(client: S3, region: string, error: Error): void {
     if (this.#seenErrors.has(error) && this.#regionToClient.get(region) === client) {
       this.#regionToClient.delete(region);

@@ -105,7 +105,7 @@ function codePoints(text: string): number[] {
 
 function tokenize(pattern: string): Token[] {
   const tokens: Token[] = [];
-  for (let index = 0; index < pattern.length; ) {
+  for (let index = 0; index < pattern.length;) {
     const point = pattern.codePointAt(index) as number;
     const character = String.fromCodePoint(point);
     if (character === "\\") {

@@ -73,7 +73,7 @@ async function readVersion(path: string, version: string | undefined, start: num
   const file = await open(systemPath(path), "r");
   try {
     const bytes = new Uint8Array(length);
-    for (let filled = 0; filled < length; ) {
+    for (let filled = 0; filled < length;) {
       const { bytesRead } = await file.read(bytes, filled, Math.min(length - filled, READ_BYTES_MAX), start + filled);
       if (bytesRead === 0) throw fileChanged(path);
       filled += bytesRead;

@@ -74,7 +74,7 @@ class World {
   }
 
   runToEnd(): void {
-    for (const step = this.start(); step(); );
+    for (const step = this.start(); step(););
   }
 }
 

@@ -113,7 +113,7 @@ function readPartition(reader: Reader) {
   const bytes = reader.buffer.slice(reader.position, reader.position + size);
   reader.skip(size);
   const batches: RawBatch[] = [];
-  for (let start = 0; start + BATCH_PREFIX_BYTES <= size; ) {
+  for (let start = 0; start + BATCH_PREFIX_BYTES <= size;) {
     const end = start + BATCH_PREFIX_BYTES + bytes.readInt32BE(start + 8);
     // The broker cuts the last batch off at the size limit.
     if (end > size) break;
@@ -206,7 +206,7 @@ function decompress(codecId: number, bytes: Buffer): Buffer {
   if (codec !== "snappy" || !bytes.subarray(0, XERIAL_MAGIC.length).equals(XERIAL_MAGIC)) return decompressSync(bytes);
   // Java's producer writes blocks that each start with their length. Other producers write one block without a header.
   const blocks: Buffer[] = [];
-  for (let start = XERIAL_HEADER_BYTES; start < bytes.length; ) {
+  for (let start = XERIAL_HEADER_BYTES; start < bytes.length;) {
     const end = start + 4 + bytes.readUInt32BE(start);
     blocks.push(decompressSync(bytes.subarray(start + 4, end)));
     start = end;

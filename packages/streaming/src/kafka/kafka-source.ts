@@ -357,7 +357,7 @@ class KafkaReader implements SourceReader<unknown> {
 
   /** Leaves out the topics that were deleted, if that is allowed. */
   async #latest(previous: Position): Promise<Position> {
-    for (let { topics } = this.#settings; ; ) {
+    for (let { topics } = this.#settings; ;) {
       try {
         return await this.#listOffsets(topics, "latest");
       } catch (error) {

@@ -84,7 +84,7 @@ export async function* readRange(settings: ReadSettings, range: OffsetRange): As
   const [keys, values] = [settings.key, settings.value].map(
     (format) => new FieldDecoder(format, cluster.retryTimeoutMs, signal),
   );
-  for (let position = range.start; position < end; ) {
+  for (let position = range.start; position < end;) {
     const action = `read partition ${partition} of the topic "${topic}" at offset ${position}`;
     const result = await retryingInTask(cluster, action, signal, () =>
       fetch(client, { ...range, start: position }, topicIds[topic]!),

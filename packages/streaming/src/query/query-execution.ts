@@ -130,7 +130,7 @@ export class QueryExecution {
     }
     this.#isSeen = recovered.kind === "recovered" && recovered.open !== undefined && !recovered.replans;
     if (this.#isDraining) this.drain();
-    for (let command = this.#machine.step(recovered); command.kind !== "end"; ) {
+    for (let command = this.#machine.step(recovered); command.kind !== "end";) {
       // A batch that the sink has finished is committed even if the query is stopping, so that it is not repeated.
       if (command.kind !== "logCommit") this.#parts.signal.throwIfAborted();
       if (command.kind === "run") this.#beginBatch(command.plan);

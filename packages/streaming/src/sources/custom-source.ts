@@ -30,7 +30,7 @@ export class CustomSourceAdapter<T> extends BuiltInSource<T> {
       // The source may limit each batch, so the only way to find its end is to follow its offsets.
       async limitToAvailable(start) {
         const ends: Offset[] = [];
-        for (let from = start, end = await latestOffset(from); !sameOffset(from, end); ) {
+        for (let from = start, end = await latestOffset(from); !sameOffset(from, end);) {
           ends.push(end);
           const next = await latestOffset(end);
           // A source that keeps changing always has a next offset. If its answer for `from` has changed too, then no limit

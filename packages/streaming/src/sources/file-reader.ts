@@ -434,7 +434,7 @@ export class FileReader implements SourceReader<unknown> {
   /** Follows the log backwards from `offset`, to the current position or to a compacted entry. */
   async #seekTo(offset: Offset): Promise<void> {
     const added: (readonly ReadFile[])[] = [];
-    for (let name = offset; name !== this.#position; ) {
+    for (let name = offset; name !== this.#position;) {
       const { files, earlier, findings, renamed = [] } = await this.#entry(name as string);
       if (name === offset) this.#findings = findings;
       // The renames came first, and a compacted entry has their result.

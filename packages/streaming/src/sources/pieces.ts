@@ -35,8 +35,7 @@ export function markRowPieces<T>(rdd: RDD<T>, rows: readonly T[], numPartitions:
 
 /** A partition of `textFile`, or one of the readers of records. */
 type FilePartition =
-  | readonly { readonly start: number; readonly fileLength: number }[]
-  | { readonly ranges: readonly FileRange[] };
+  readonly { readonly start: number; readonly fileLength: number }[] | { readonly ranges: readonly FileRange[] };
 
 /** Marks the pieces of each small file, or all partitions if the files together are small. */
 export async function markFilePieces<T>(rdd: RDD<T>, totalBytes: number, signal: AbortSignal): Promise<RDD<T>> {

@@ -162,7 +162,7 @@ export function* readSegment(file: SegmentFile, partition: number): Generator<Pa
   const name = `${file.prefix}-${partition}`;
   const bytes = verified(readObject(file.directory, name), `${file.directory.path}/${name}`);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const end = start + LENGTH_BYTES + view.getUint32(start, true);
     yield deserialize(bytes.subarray(start + LENGTH_BYTES, end)) as Page;
     start = end;

@@ -6,7 +6,7 @@ import { decodeChunk, type Page } from "./segment.js";
 /** Returns the first index below `length` that is not before the target, or `length`. */
 export function lowerBound(length: number, isBefore: (index: number) => boolean): number {
   let low = 0;
-  for (let high = length; low < high; ) {
+  for (let high = length; low < high;) {
     const middle = (low + high) >>> 1;
     if (isBefore(middle)) low = middle + 1;
     else high = middle;

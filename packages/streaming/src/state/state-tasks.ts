@@ -71,7 +71,7 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
   const changes: Changes = { entries: [], addedRows: 0 };
   const types = new Set<string>();
 
-  for (let nextDue = 0, sampled = 0; ; ) {
+  for (let nextDue = 0, sampled = 0; ;) {
     const nextDueHash = nextDue < due.length ? due[nextDue]! : NEVER;
     const hash = Math.min(inputs.nextHash, nextDueHash, updater.visitsAllKeys ? state.nextHash : NEVER);
     for (let old = replaced.nextHash; old < hash; old = replaced.nextHash) write(replaced.take(old));

@@ -20,8 +20,7 @@ interface Replicated {
   readonly cluster: ClusterState;
 }
 type Entry =
-  | { readonly type: "takeOver" }
-  | { readonly type: "command"; readonly epoch: number; readonly command: Command };
+  { readonly type: "takeOver" } | { readonly type: "command"; readonly epoch: number; readonly command: Command };
 /** `orders` is missing if the command's epoch was not the latest. */
 type Outcome = { readonly epoch: number; readonly orders?: readonly Order[] };
 

@@ -37,7 +37,7 @@ export function encodeWtf8(text: string, bytes: Uint8Array, start: number): numb
 /** Decodes the string that `encodeWtf8` wrote to [start, end). */
 export function decodeWtf8(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const first = bytes[at]!;
     const next = (index: number): number => bytes[at + index]! & 63;
     if (first < 0x80) {

@@ -26,9 +26,7 @@ export interface Pieces {
 }
 
 export type SymbolicValue =
-  | Expression
-  | Pieces
-  | { readonly kind: "transformedLine"; readonly transforms: readonly LineTransform[] };
+  Expression | Pieces | { readonly kind: "transformedLine"; readonly transforms: readonly LineTransform[] };
 
 const TRANSFORMS: ReadonlySet<unknown> = new Set<LineTransform>(["toLowerCase", "toUpperCase", "trim"]);
 

@@ -30,7 +30,7 @@ export function* keyPlans(
   bytesMax: number,
 ): Generator<ColumnPlan> {
   const bytesAt = columnBytes(keys);
-  for (let from = 0; from < groupIds.length; ) {
+  for (let from = 0; from < groupIds.length;) {
     let until = from;
     let byteLength = 0;
     while (until < groupIds.length && until - from < rowsMax && (byteLength < bytesMax || until === from))

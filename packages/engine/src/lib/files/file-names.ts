@@ -12,7 +12,7 @@ const UTF8_SEQUENCE_BYTES_MAX = 4;
 /** Decodes a directory entry without losing any byte. */
 export function decodeFileName(bytes: Buffer): string {
   let name = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [character = ""] = bytes.toString("utf8", at, at + UTF8_SEQUENCE_BYTES_MAX);
     const encoded = Buffer.from(character);
     const isValid = encoded.equals(bytes.subarray(at, at + encoded.length));

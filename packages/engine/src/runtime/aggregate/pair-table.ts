@@ -119,7 +119,7 @@ export class PairTable {
       write(values);
       return;
     }
-    for (const rows = Math.ceil(values.rows / parts); values.rows > 0; ) {
+    for (const rows = Math.ceil(values.rows / parts); values.rows > 0;) {
       write(values.takeOldest(rows, this.#keys.size));
       this.#watch.replace(Math.floor(bytes / parts), 0);
     }

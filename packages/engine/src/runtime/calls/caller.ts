@@ -44,8 +44,7 @@ export interface CallSettings {
 
 /** The result of a call: one value per row, or the error of the last attempt. */
 export type Outcome =
-  | { readonly values: ArrayLike<unknown> }
-  | { readonly values?: undefined; readonly error: unknown };
+  { readonly values: ArrayLike<unknown> } | { readonly values?: undefined; readonly error: unknown };
 
 /** A row and its position among the task's rows. */
 export interface PlacedRow {

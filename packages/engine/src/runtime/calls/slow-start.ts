@@ -23,7 +23,7 @@ export function slowStart(host: SlowStartHost): (call: Promise<unknown>) => Prom
   const waitFor = async (call: Promise<unknown>): Promise<void> => {
     const settled = Promise.allSettled([call]);
     calls++;
-    for (let isSettled = false; !isSettled && !isOver; ) {
+    for (let isSettled = false; !isSettled && !isOver;) {
       isSettled = await new Promise<boolean>((resolve) => {
         const cancel = host.deadline(POLL_MS, () => resolve(false));
         void settled.then(cancel).then(() => resolve(true));

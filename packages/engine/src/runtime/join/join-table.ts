@@ -148,7 +148,7 @@ export class JoinTable {
   /** Yields `[key, undefined]` for the keys in memory that no row has matched, if the table is outer. */
   *#unmatchedKeys(): Generator<BatchView> {
     const { keys } = this.#buildSide;
-    for (let groupId = 0; this.#isOuter && groupId < keys.size; ) {
+    for (let groupId = 0; this.#isOuter && groupId < keys.size;) {
       const unmatched: unknown[] = [];
       for (; groupId < keys.size && unmatched.length < UNMATCHED_BATCH_KEYS; groupId++) {
         if (this.#taken[groupId] === 0) unmatched.push(keys.keyAt(groupId));

@@ -242,7 +242,7 @@ function loadSchemas(io: TaskIo, segments: Iterable<Uint8Array>): void {
   if (hashToType.size >= SCHEMAS_MAX) hashToType.clear();
   for (const bytes of segments) {
     const { view } = new ByteCursor(bytes);
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const message = readMessage(bytes, view, at);
       const type = message && decodeSchema(message.metadata).variants[0];
       if (message === undefined || type === undefined) throw corruptBlock("it has no schema");

@@ -54,7 +54,7 @@ export function* mergeRuns(runs: readonly Iterator<BatchView>[], isAfter: IsAfte
 function takeLeast(heap: RunCursor[], isAfter: IsAfter): BatchView {
   const keys: unknown[] = [];
   const values: unknown[] = [];
-  for (let bytes = 0; keys.length < MERGED_ROWS && bytes < MERGED_BYTES; ) {
+  for (let bytes = 0; keys.length < MERGED_ROWS && bytes < MERGED_BYTES;) {
     const least = heap[0]!;
     bytes += least.pairBytes;
     keys.push(least.key);

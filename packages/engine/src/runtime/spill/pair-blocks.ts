@@ -16,7 +16,7 @@ export function* pairBlocks(
   classes: ClassRegistry,
   rowsMax = Number.POSITIVE_INFINITY,
 ): Generator<Uint8Array> {
-  for (let index = 0; index < count; ) {
+  for (let index = 0; index < count;) {
     const writer = new BlockWriter(classes);
     const until = Math.min(count, index + rowsMax);
     for (; index < until && writer.encodedBytes < SPILL_BLOCK_BYTES; index++)

@@ -69,7 +69,7 @@ class RowSnapshot {
 
   hasChanged(): boolean {
     const values = this.#values;
-    for (let at = 0; at < values.length; ) {
+    for (let at = 0; at < values.length;) {
       const members = membersOf(values[at++] as object);
       if (members.length !== values[at++]) return true;
       for (const member of members) {

@@ -48,7 +48,7 @@ function* records(io: TaskIo, split: FileSplit, first: number, until: number, le
   let filled = 0;
   for (const chunk of io.readFile({ ...split, start, length: left * length })) {
     io.checkCancelled();
-    for (let at = 0; at < chunk.byteLength; ) {
+    for (let at = 0; at < chunk.byteLength;) {
       const part = chunk.subarray(at, at + length - filled);
       record.set(part, filled);
       filled += part.byteLength;

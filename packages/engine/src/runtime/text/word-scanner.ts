@@ -123,7 +123,7 @@ export class WordScanner {
   }
 
   #afterRun(from: number): number {
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const kind = this.#kinds[this.#bytes[at]!]!;
       const width = kind === SEPARATOR ? 1 : kind === NON_ASCII ? this.#widthOfSeparator(at) : 0;
       if (width === 0) return at;

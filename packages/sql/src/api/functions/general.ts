@@ -173,8 +173,7 @@ export type NullInAll<Operands> = Operands extends readonly [infer First, ...inf
 
 /** The type of a function that returns one of its operands, and null only if all of them are null. */
 export type OneOf<T, Rest> =
-  | (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>)
-  | (NullIn<T> & NullInAll<Rest>);
+  (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>);
 
 /** Returns the first operand that is not null. */
 export function coalesce<T, Rest extends Comparable<T>[]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {

@@ -16,10 +16,7 @@ export type Udf<Args extends readonly string[] = readonly string[], Returns exte
 
 /** The values that a user-defined function may return for a type. */
 export type UdfResult<Type extends string> =
-  | ValueOf<Type>
-  | (ValueOf<Type> extends number ? bigint : never)
-  | null
-  | undefined;
+  ValueOf<Type> | (ValueOf<Type> extends number ? bigint : never) | null | undefined;
 
 const definitions = new WeakMap<object, FunctionDefinition>();
 

@@ -41,7 +41,7 @@ export function planLimit(node: LimitNode, context: PlanContext): Relation {
 function gatherFirst(input: Relation, rows: number, context: PlanContext): Relation {
   const total = taskCount(input);
   const batches: Relation[] = [];
-  for (let start = 0, found = 0; start < total; ) {
+  for (let start = 0, found = 0; start < total;) {
     const end = Math.min(total, start === 0 ? 1 : Math.max(start * BATCH_GROWTH, start + context.settings.slots));
     const step = `Partitions ${start + 1} to ${end} of ${total}, and more only if the limit needs them`;
     const batch = { ...input, fragments: sliceTasks(input.fragments, start, end) };

@@ -17,13 +17,7 @@ export interface Clauses {
 }
 
 type ConversionName =
-  | "as_double"
-  | "as_integer"
-  | "as_strings"
-  | "distinct_key"
-  | "fallback"
-  | "percentile_value"
-  | "sort_key";
+  "as_double" | "as_integer" | "as_strings" | "distinct_key" | "fallback" | "percentile_value" | "sort_key";
 
 /** An entry that Volley calls itself, such as an operator. */
 export interface Operation {

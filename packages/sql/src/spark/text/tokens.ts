@@ -75,7 +75,7 @@ export function tokenize(parts: readonly string[]): Token[] {
 
 /** Yields the undecoded tokens, without spaces and comments. */
 function* scan(source: string) {
-  for (let position = 0; position < source.length; ) {
+  for (let position = 0; position < source.length;) {
     TOKEN.lastIndex = position;
     const match = TOKEN.exec(source) as RegExpExecArray;
     const [kind, text] = Object.entries(match.groups ?? {}).find(([, found]) => found !== undefined) as [
