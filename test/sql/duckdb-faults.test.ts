@@ -68,6 +68,11 @@ describe("functions", () => {
     expect(String(await row("select json_serialize_plan('select 1e999', optimize := false)"))).toContain(":Infinity");
   });
 
+  it("lose digits of a number when they split JSON (spark/json.ts)", async () => {
+    const query = `select json_transform('[0.12345678901234567890123]', '["JSON"]')`;
+    expect(await row(query)).toEqual([["0.12345678901234568"]]);
+  });
+
   it("lose digits of the kurtosis of large values (spark/functions/aggregate.ts)", async () => {
     const query =
       "select abs(kurtosis_pop(x + 1e9) - kurtosis_pop(x)) > 1e-12 from (values (1::double), (2), (10), (4)) t(x)";

@@ -23,12 +23,9 @@ const DIFFERENCES: readonly (readonly [string, RegExp, string | null])[] = [
   ["v map", /"k": 1, "k"/, NO_V],
   ["map", /"a": 1, "a"|"c": 1, "c"/, null],
   ["v byte", /128/, NO_V],
-  ["v double", /-0,/, withV("-0.0")],
-  ["v string", /-0,/, withV('"-0"')],
   ["v string", / NaN/, withV('"NaN"')],
   ["v string", / Infinity|1e400/, withV('"Infinity"')],
   ["v string", / -Infinity/, withV('"-Infinity"')],
-  ["v string", /"k": 1.50/, withV(JSON.stringify('{"k":1.50,"l":"é"}'))],
   ["v date", /"\d{5,}"/, NO_V],
   ["v timestamp", /"(2024|2024-02|2024-02-29 12|19000)"|\d{16}/, NO_V],
   ["v timestamp", /12:34Z/, withV('"2024-02-29T07:34:00.000-05:00"')],
@@ -90,4 +87,34 @@ it("refuses other options, modes and types by name", async () => {
   expect(() => F.fromJson(F.lit(""), "a int", { dateFormat: "yyyy" })).toThrow("dateFormat");
   expect(() => F.fromJson(F.lit(""), "a binary")).toThrow("the type binary");
   expect(() => F.fromJson(F.lit(""), "map<int, int>")).toThrow("keys are not strings");
+});
+
+it.each(["FAILFAST", "PERMISSIVE"] as const)("keeps long numbers, and strings that hold one (%s)", async (mode) => {
+  const long = "1234567890.123456789012345678";
+  const note = `a: ${long}, "b":[${long}]`;
+  const text = `{"note": ${JSON.stringify(note)}, "empty": "", "id": 9007199254740993, "ratio": 0.30000000000000004,
+    "raw": {"k": ${long}}, "items": [{"price": -${long}}, {"price": 1.234567890123456789E+9}]}`;
+  const schema =
+    "note string, empty string, id long, ratio double, raw string, items array<struct<price: decimal(38, 18)>>";
+  const rows = await session
+    .createDataFrame([{ text }])
+    .select((c) => ({ json: F.toJson(F.fromJson(c.text, schema, { mode })) }))
+    .collect();
+  const strings = `"note":${JSON.stringify(note)},"empty":""`;
+  const items = `[{"price":-${long}},{"price":1234567890.123456789000000000}]`;
+  expect(rows).toEqual([
+    {
+      json: `{${strings},"id":9007199254740993,"ratio":0.30000000000000004,"raw":"{\\"k\\":${long}}","items":${items}}`,
+    },
+  ]);
+});
+
+it.each(["v int", "v array<int>", "v struct<a: int>"])("shows a long number that does not fit %s", async (schema) => {
+  const frame = session.createDataFrame([{ text: '{"v": 0.12345678901234567890}' }]);
+  const failure = await frame
+    .select((c) => ({ value: F.fromJson(c.text, schema) }))
+    .collect()
+    .catch((error) => error.message);
+  expect(failure).toMatch(/0\.12345678901234567890.* does not fit/);
+  expect(failure).not.toContain("number:");
 });

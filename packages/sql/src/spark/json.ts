@@ -24,6 +24,9 @@ const STRING = String.raw`"(?:[^"\\]|\\.)*"`;
 /** DuckDB accepts a trailing comma, `nan` and `inf`, and Spark does not. */
 const NOT_IN_SPARK = quoteString(String.raw`^(?:[^"]|${STRING})*(?:,\s*[]}]|nan|inf)`);
 const TOKEN = quoteString(String.raw`(?s)${STRING}|'(?:[^'\\]|\\.)*'|[^][{}"']+|.`);
+/** A number that a double may not hold. */
+const LONG_NUMBER = "-?[0-9][0-9.]{15,}(?:[eE][-+]?[0-9]+)?";
+const NUMBER_MARK = `${GENERATED_PREFIX}number:`;
 
 /** As in Spark, the case of the mode does not matter. Throws INVALID_ARGUMENT. */
 export function jsonMode(written: unknown = "FAILFAST"): JsonMode {
@@ -45,8 +48,9 @@ export function fromJson(value: string, schema: string, mode: JsonMode): string 
       const json = `CAST(${given} AS VARCHAR)`;
       const problem = `is not valid JSON, which from_json needs. ${ADVICE}`;
       const otherwise = mode === "FAILFAST" ? failure(json, problem, "VARCHAR") : once([repaired(json)], ifValid);
+      const valid = once([`coalesce(${ifValid(json)}, ${otherwise}, '0')`], wrapLongNumbers);
       // Only blank text gives a null struct. Other text that is not JSON is read like a value that does not fit.
-      return String.raw`CASE WHEN regexp_matches(${given}, '\S') THEN coalesce(${ifValid(json)}, ${otherwise}, '0') END`;
+      return String.raw`CASE WHEN regexp_matches(${given}, '\S') THEN ${valid} END`;
     });
   if (type.kind === "array" && type.element.kind === "struct") {
     const asList = (json: string) => `CASE WHEN ${isObject(json)} THEN '[' || ${json} || ']' ELSE ${json} END`;
@@ -66,6 +70,18 @@ export function fromJson(value: string, schema: string, mode: JsonMode): string 
 
 function ifValid(text: string): string {
   return `CASE WHEN json_valid(${text}) AND NOT regexp_matches(${text}, ${NOT_IN_SPARK}) THEN ${text} END`;
+}
+
+/** DuckDB rounds numbers to doubles whenever it splits JSON, so long ones become strings that begin with NUMBER_MARK. */
+function wrapLongNumbers(json: string): string {
+  // A replacement has no conditions, so each string gets an empty mark after it, which is then removed.
+  const marked = String.raw`regexp_replace(${json}, '(${STRING})|(${LONG_NUMBER})', '\1"${NUMBER_MARK}\2"', 'g')`;
+  return String.raw`CASE WHEN regexp_matches(${json}, '[:,[]\s*${LONG_NUMBER}')
+    THEN replace(${marked}, '""${NUMBER_MARK}"', '"') ELSE ${json} END`;
+}
+
+function unwrapLongNumbers(json: string): string {
+  return String.raw`regexp_replace(${json}, '"${NUMBER_MARK}(${LONG_NUMBER})"', '\1', 'g')`;
 }
 
 /** Spark accepts strings in single quotes, and ignores what follows the first object or array. */
@@ -96,13 +112,14 @@ function read(json: string, type: TableType, mode: Mode): string {
   const problem = `does not fit the type ${name} in the schema of from_json. ${ADVICE}`;
   if (type.kind === "struct")
     return readStruct(json, type.fields, mode, (text) =>
-      mode === "FAILFAST" ? failure(text, problem, "VARCHAR") : "NULL",
+      mode === "FAILFAST" ? failure(unwrapLongNumbers(text), problem, "VARCHAR") : "NULL",
     );
-  return once([json], (given) => {
+  const hasParts = type.kind === "array" || type.kind === "map";
+  return once([hasParts ? json : unwrapLongNumbers(json)], (given) => {
     const text = `CAST(${given} AS VARCHAR)`;
     const value = convert(text, type, mode);
     if (mode !== "FAILFAST") return value;
-    const error = failure(text, problem, tableSqlType(type).sql);
+    const error = failure(hasParts ? unwrapLongNumbers(text) : text, problem, tableSqlType(type).sql);
     return `CASE WHEN ${given} IS NOT NULL THEN coalesce(${value}, ${error}) END`;
   });
 }
@@ -148,9 +165,9 @@ function unreadable(what: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `from_json cannot read ${what}. Read strings, and convert them`);
 }
 
-/** Parses an object once, into a struct of its members. DuckDB keeps all digits of numbers only if it is asked for a decimal. */
+/** Parses an object once, into a struct of its members. */
 function split(json: string, shapes: readonly (readonly [name: string, shape: unknown])[]): string {
-  const structure = Object.fromEntries([...shapes, [`${GENERATED_PREFIX}digits`, "DECIMAL(38, 0)"]]);
+  const structure = Object.fromEntries(shapes);
   return `json_transform(${json}, ${quoteString(JSON.stringify(structure))})`;
 }
 
@@ -203,7 +220,7 @@ function withLastKeysFirst(json: string, names: readonly string[], mode: Mode): 
   const reversed = `'{' || array_to_string(${eachItem(members, (pair) => `to_json(${pair}[1]) || ':' || ${pair}[2]`)}, ',') || '}'`;
   const problem = "repeats a key of the schema of from_json. To read its last value, use the mode PERMISSIVE";
   return `CASE WHEN len(${keys}) = list_sum(CAST(${found} AS INTEGER[])) THEN ${json}
-    ELSE ${mode === "FAILFAST" ? failure(json, problem, "VARCHAR") : reversed} END`;
+    ELSE ${mode === "FAILFAST" ? failure(unwrapLongNumbers(json), problem, "VARCHAR") : reversed} END`;
 }
 
 const PATH_STEP = /\.([^.[*]+)|\['([^'*]+)'\]|\[(\d+)\]/g;
