@@ -141,7 +141,8 @@ export const BOOKINGS_DIGEST = `select revision, count(*) as n, sum(id) as ids, 
 
 const PREPARATION = [
   "create table default.clustered (id int, n int) using delta cluster by (id) tblproperties ('delta.checkpointInterval' = 2)",
-  "alter table default.clustered add constraint small check (n between -1 and 100)",
+  // Delta for Spark refuses to add a constraint with BETWEEN.
+  "alter table default.clustered add constraint small check (n >= -1 and n <= 100)",
   `create temp view delivered_flights using json options (path '${datasetFile("flights-20k.json")}', multiLine true)`,
   `create temp view delivered_airports using csv options (path '${datasetFile("airports.csv")}', header true, escape '"')`,
   ...SETUP.map((text) => text.replace("use catalog main", "set catalog spark_catalog")),

@@ -322,3 +322,16 @@ it("drops neither a table behind a link, nor a Parquet file of the user's", asyn
   await session.execute("drop table shop.t");
   expect(entries(path)).toEqual(["export.parquet"]);
 });
+
+it("a replaced table keeps the comments that the statement does not state, as in Delta for Spark 4.5", async () => {
+  const warehouse = mkdtempSync(join(directory, "warehouse-"));
+  const session = await SqlSession.create(vc, { warehouse });
+  await session.execute(`create table t (id int comment 'key', s struct<a:int comment 'field'>,
+    l array<struct<b:int comment 'item'>>, m map<string, struct<c:int comment 'value'>>,
+    e int comment 'old', gone int comment 'gone') comment 'table'`);
+  await session.execute(`create or replace table t (ID long, s struct<A:int>, l array<struct<b:int>>,
+    m map<string, struct<c:int>>, e int comment '', added int)`);
+  const { description, schemaString } = actionsOf(join(warehouse, "t"), 1).find((action) => action.metaData)!.metaData!;
+  const comments = Array.from(String(schemaString).matchAll(/"comment":"(\w*)"/g), ([, comment]) => comment);
+  expect([description, ...comments]).toEqual(["table", "key", "field", "item", "value", ""]);
+});

@@ -6,6 +6,7 @@ import { describeType } from "../table/table-types.js";
 import { CHANGE_TYPE, hasChangeFeed } from "./change-feed.js";
 import { FileList } from "./file-list.js";
 import { indexedFields } from "./file-statistics.js";
+import { withKeptComments } from "./kept-comments.js";
 import { neededProtocol, newProblem } from "./metadata-rules.js";
 import { createTable, hasJson, withNewFields, withOtherColumns } from "./new-columns.js";
 import { type DeltaTarget, invalidOperation } from "./open-delta.js";
@@ -29,7 +30,9 @@ export interface DeltaPlan {
 export function planTable(target: DeltaTarget, fields: readonly TableField[]): DeltaPlan {
   const definition = definitionFor(target, fields);
   const declaration = target.operation.name === "WRITE" ? target.operation.declaration : undefined;
-  return planOf(target, declaration === undefined ? definition : withDeclaration(definition, declaration));
+  if (declaration === undefined) return planOf(target, definition);
+  const commented = target.state === undefined ? definition : withKeptComments(definition, target.state);
+  return planOf(target, withDeclaration(commented, declaration));
 }
 
 function definitionFor(target: DeltaTarget, fields: readonly TableField[]): TableDefinition {

@@ -100,10 +100,11 @@ export function withProperties(table: TableDefinition, properties: Readonly<Reco
   return { ...table, metadata: { ...table.metadata, configuration: Object.fromEntries(configuration) } };
 }
 
-/** Returns the table with only the declared comment and properties. */
+/** Returns the table with only the declared properties. It keeps its comment unless one is declared. */
 export function withDeclaration(table: TableDefinition, { comment, properties }: TableDeclaration): TableDefinition {
   const kept = Object.entries(table.metadata.configuration ?? {}).filter(([key]) => STRUCTURAL.test(key));
-  const metadata = { ...table.metadata, description: comment, configuration: Object.fromEntries(kept) };
+  const description = comment ?? table.metadata.description;
+  const metadata = { ...table.metadata, description, configuration: Object.fromEntries(kept) };
   return withProperties({ ...table, metadata }, properties);
 }
 

@@ -24,7 +24,7 @@ export interface DeltaBatch {
   readonly checkLastBatch?: ((batchId: number) => void) | undefined;
 }
 
-/** What CREATE TABLE states besides the columns. It replaces the comment and the properties of an existing table. */
+/** What CREATE TABLE states besides the columns. It replaces the properties of an existing table. */
 export interface TableDeclaration {
   readonly comment: string | undefined;
   readonly properties: Readonly<Record<string, string>>;
