@@ -111,7 +111,7 @@ it("each engine reads and changes the tables of the other", LONG, async () => {
   cpSync(join(directory, "spark-warehouse"), warehouse, { recursive: true });
   const session = await SqlSession.create(vc, { warehouse });
   await session.execute("create table own (id int not null, n int) partitioned by (n) comment 'by Volley'");
-  await session.execute("alter table own add constraint small check (n between -1 and 100)");
+  await session.execute("alter table own add constraint small check (n >= -1 and n <= 100)");
   const merge = (
     table: string,
     id: number,

@@ -335,3 +335,13 @@ it("a replaced table keeps the comments that the statement does not state, as in
   const comments = Array.from(String(schemaString).matchAll(/"comment":"(\w*)"/g), ([, comment]) => comment);
   expect([description, ...comments]).toEqual(["table", "key", "field", "item", "value", ""]);
 });
+
+it("checks a constraint with BETWEEN, and stores it as written", async () => {
+  const warehouse = mkdtempSync(join(directory, "warehouse-"));
+  const session = await SqlSession.create(vc, { warehouse });
+  await session.execute("create table t (n int)");
+  await session.execute("alter table t add constraint small check (n between -1 and 100)");
+  await session.execute("insert into t values (-1), (100)");
+  await expect(session.execute("insert into t values (101)")).rejects.toThrow("constraint small");
+  expect(JSON.stringify(actionsOf(join(warehouse, "t"), 1))).toContain("n between -1 and 100");
+});
