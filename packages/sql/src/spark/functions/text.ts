@@ -85,10 +85,11 @@ function textEnd(name: string): SparkFunction {
 
 function split(value: Operand, regex: Operand, plain: Operand, limit?: Operand): string {
   if (limit !== undefined) return limitedSplit(value, regex, plain, limit);
+  // DuckDB finds no part in empty text if the separator is empty too.
   return choose(
     value,
-    (text) =>
-      `CASE WHEN ${plain} = '' THEN string_split_regex(${text}, ${regex}) ELSE string_split(${text}, ${plain}) END`,
+    (text) => `CASE WHEN ${plain} <> '' THEN string_split(${text}, ${plain})
+      WHEN ${text} = '' AND ${regex} = '' THEN [''] ELSE string_split_regex(${text}, ${regex}) END`,
   );
 }
 
