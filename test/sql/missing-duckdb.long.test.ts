@@ -12,5 +12,5 @@ it("a missing DuckDB is PACKAGE_UNAVAILABLE, with the install command", () => {
     await SqlSession.create(vc).catch((error) => console.log(error.code, error.message));
     await vc.stop();`;
   const output = String(execFileSync(process.execPath, ["--input-type=module"], { input }));
-  expect(output).toMatch(/^PACKAGE_UNAVAILABLE .*npm install --save-exact @duckdb\/node-api@2\.0\.0-r\.1/);
+  expect(output).toMatch(/^PACKAGE_UNAVAILABLE .*npm install --save-exact @duckdb\/node-api@2\.0\.1-r\.2/);
 });
