@@ -11,7 +11,7 @@ import { scalarType } from "../types/sql-type.js";
 import { asDate, asInstant } from "./casts.js";
 import { floatingText } from "./numbers.js";
 import { Operand, type Sql } from "./operand.js";
-import { eachItem, failure, once, sortedMap } from "./templates.js";
+import { choose, eachItem, failure, once, sortedMap } from "./templates.js";
 import { parseSchemaType } from "./text/parse-columns.js";
 
 type JsonMode = "FAILFAST" | "PERMISSIVE";
@@ -76,12 +76,16 @@ function ifValid(text: string): string {
 function wrapLongNumbers(json: string): string {
   // A replacement has no conditions, so each string gets an empty mark after it, which is then removed.
   const marked = String.raw`regexp_replace(${json}, '(${STRING})|(${LONG_NUMBER})', '\1"${NUMBER_MARK}\2"', 'g')`;
-  return String.raw`CASE WHEN regexp_matches(${json}, '[:,[]\s*${LONG_NUMBER}')
+  return `CASE WHEN regexp_matches(${json}, '[0-9.]{16}')
     THEN replace(${marked}, '""${NUMBER_MARK}"', '"') ELSE ${json} END`;
 }
 
 function unwrapLongNumbers(json: string): string {
-  return String.raw`regexp_replace(${json}, '"${NUMBER_MARK}(${LONG_NUMBER})"', '\1', 'g')`;
+  return choose(`CAST(${json} AS VARCHAR)`, (text) => {
+    const inParts = String.raw`regexp_replace(${text}, '"${NUMBER_MARK}(${LONG_NUMBER})"', '\1', 'g')`;
+    return `CASE WHEN NOT contains(${text}, '"${NUMBER_MARK}') THEN ${text}
+      WHEN regexp_full_match(${text}, '"${NUMBER_MARK}${LONG_NUMBER}"') THEN ${text}[${NUMBER_MARK.length + 2}:-2] ELSE ${inParts} END`;
+  });
 }
 
 /** Spark accepts strings in single quotes, and ignores what follows the first object or array. */
