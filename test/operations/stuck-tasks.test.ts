@@ -37,12 +37,18 @@ describe("a timeout", () => {
     });
   });
 
-  it("names the row of a loop in optimized code", async () => {
-    const rows = vc.range(-500_000, 10, 1, 1).map((id) => ({ id, label: `row ${id}` }));
+  // V8 has two optimizing compilers, and the number of earlier rows decides whose code runs.
+  it.each([20_000, 500_000])("names the row of a loop in code that was optimized for %i rows", async (numRows) => {
+    const rows = vc.range(-numRows, 10, 1, 1).map((id) => ({ id, label: `row ${id}` }));
     await expect(rows.map((row) => oddPart(row.id) + row.label).count()).rejects.toMatchObject({
       stack: expect.stringContaining("at oddPart"),
       details: { record: '{ id: 0, label: "row 0" }' },
     });
+  });
+
+  it("names the function that backtracks in an operator that has no single row", async () => {
+    const titles = vc.parallelize([BAD_TITLE], 1).mapPartitions((rows) => [...rows].filter(isTitle));
+    await expect(titles.count()).rejects.toMatchObject({ stack: expect.stringContaining("at isTitle") });
   });
 
   it("names the whole row, although the function has got only the columns that it reads", async () => {

@@ -63,7 +63,10 @@ async function pauseAndRead(session: ThreadSession, thread: SlotThread): Promise
   };
   if (callFrames.every((frame) => urlOf(frame).startsWith("node:")))
     return { ...position, state: thread.isInNativeCall ? "native" : "waiting", frames: [] };
-  const row = await rowOf(session, callFrames, urlOf);
+  let row = await rowOf(session, callFrames, urlOf);
+  // Optimized code need not create an object that it only reads. A step deoptimizes the running function, which creates it.
+  if (row === undefined && callFrames.some((frame) => urlOf(frame) === STAGE_FILE))
+    row = await rowOf(session, await session.step(), urlOf);
   const frames = callFrames.slice(0, STACK_FRAMES_MAX).map((frame) => formatFrame(frame, urlOf(frame)));
   return {
     state: "running",

@@ -1,12 +1,14 @@
 /** An inspector session from the executor's main thread to a slot. It stays inside the process, and opens no port. */
 
 import { EventEmitter, once } from "node:events";
-import { type Runtime, Session } from "node:inspector";
+import { type Debugger, type Runtime, Session } from "node:inspector";
 
 /** A thread that runs JavaScript or is idle answers at once. One that is silent for this long is in native code. */
 const FIRST_ANSWER_MS = 2_000;
 /** The limit for a whole session, which is well below the driver's limit for a request. */
 const SESSION_MS = 8_000;
+/** A statement that takes longer is in native code, such as a regular expression. */
+const STEP_MS = 500;
 
 /** The thread has not answered in time, or has refused a command, for example because it is exiting. */
 class InspectionFailed extends Error {}
@@ -46,6 +48,16 @@ export class ThreadSession {
     const { result, exceptionDetails } = await this.call<Runtime.EvaluateReturnType>("Runtime.evaluate", params);
     if (exceptionDetails !== undefined) throw new InspectionFailed(exceptionDetails.text);
     return result.value;
+  }
+
+  /** Lets a paused thread run one statement, and returns its frames. There are none if the statement does not end in time. */
+  async step(): Promise<Debugger.CallFrame[]> {
+    const paused = this.next<Debugger.PausedEventDataType>("Debugger.paused", AbortSignal.timeout(STEP_MS));
+    this.#send("Debugger.stepInto", {});
+    return paused.then(
+      ({ callFrames }) => callFrames,
+      () => [],
+    );
   }
 
   /** Waits for the next message of this name. */
