@@ -3,8 +3,11 @@ import { spawnSync } from "node:child_process";
 import { ROOT } from "../workspace.mjs";
 
 const DOCUMENT = /\.md$|^docs\/.*\.(png|svg)$/;
-/** Every other file may affect every suite. That includes the kits, and the unit tests in packages/ and scripts/. */
-const TEST = /^test\/.*\.test\.ts$/;
+/**
+ * A benchmark counts as a test, because only the files that import it run it. Every other file may affect every suite.
+ * That includes the kits, and the unit tests in packages/ and scripts/.
+ */
+const TEST = /^test\/.*\.test\.ts$|^bench\//;
 
 /**
  * @typedef {object} Changes

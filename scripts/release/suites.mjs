@@ -80,10 +80,17 @@ async function longSuite(index) {
   const sequencer = new BaseSequencer(/** @type {any} */ ({ config: { root: ROOT, shard } }));
   const specifications = /** @type {any[]} */ (files.map((path) => ({ path, moduleId: join(ROOT, path) })));
   const tests = /** @type {any[]} */ (await sequencer.shard(specifications)).map(({ path }) => path);
-  // Such a test may run any other.
-  const startsVitest = tests.some((path) => readFileSync(join(ROOT, path), "utf8").includes("vitest.mjs"));
   const command = `npm run test:long -- --shard=${index}/${shard.count}`;
-  return { name: `long-${index}`, command, isShard: true, tests: startsVitest ? undefined : tests };
+  return { name: `long-${index}`, command, isShard: true, tests: [...tests, ...tests.flatMap(testsStartedBy)] };
+}
+
+/** A test that starts Vitest names what it runs as `repeats: "<part of a path>"`. */
+function testsStartedBy(path) {
+  const source = readFileSync(join(ROOT, path), "utf8");
+  if (!source.includes("vitest.mjs")) return [];
+  const started = [...source.matchAll(/\brepeats: "([^"]+)"/g)].map(([, filter]) => filter);
+  if (started.length === 0) throw new Error(`${path} starts Vitest, so it must name its tests as repeats: "<path>"`);
+  return started;
 }
 
 /** A suite is a script, which runs no `*.test.ts`, or a call of Vitest. */

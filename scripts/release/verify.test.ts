@@ -95,6 +95,20 @@ it("repeats only the suites of a changed test, and of the tests that import it",
   expect(verify()).toMatchObject({ status: 0, started: ["all", "fast", "b"] });
 });
 
+it("repeats only the suites that check or import a changed benchmark", () => {
+  const { commit, verify } = repositoryWith({
+    all: "true",
+    a: { command: "true", tests: ["test/a"] },
+    script: { command: "true", tests: [] },
+  });
+  commit("test/a.test.ts", 'import("../bench/usage.ts");');
+  expect(verify().status).toBe(0);
+  commit("bench/sort.ts");
+  expect(verify()).toMatchObject({ status: 0, started: ["all"] });
+  commit("bench/usage.ts");
+  expect(verify()).toMatchObject({ status: 0, started: ["all", "a"] });
+});
+
 it("repeats every suite after a change to a package, a script or a kit", () => {
   const { commit, verify } = repositoryWith({ a: { command: "true", tests: [] } });
   commit("test/kit/imports.ts", 'import("../imported.test.ts");');
@@ -137,11 +151,10 @@ it("knows the files of each shard of the long tests", () => {
   const hashOf = (path: string) => createHash("sha1").update(`/${path}`).digest("hex");
   const files = listed.map(({ file }) => relative(ROOT, file)).sort((a, b) => (hashOf(a) < hashOf(b) ? -1 : 1));
   const shards = SUITES.filter(({ isShard }) => isShard);
-  expect(shards.some(({ tests }) => tests !== undefined)).toBe(true);
   for (const [index, { tests }] of shards.entries()) {
     const own = files.splice(0, Math.ceil(files.length / (shards.length - index)));
-    if (tests !== undefined) expect(tests).toEqual(own);
-    if (own.includes("test/package/peer-versions.long.test.ts")) expect(tests).toBeUndefined();
+    expect(tests?.slice(0, own.length)).toEqual(own);
+    expect(tests?.includes("records/protobuf")).toBe(own.includes("test/package/peer-versions.long.test.ts"));
   }
 });
 

@@ -16,12 +16,15 @@ describe.each([20, 22, 24, 26])("Node %i", (major) => {
   }, INSTALL_TIMEOUT_MS);
   const run = async (...args: string[]) => (await promisify(execFile)(node, args, { cwd: ROOT })).stdout;
 
-  it("compares hidden classes, with the same answers as listing keys", async () => {
-    const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=internal", "--reporter=json", "own-properties"];
-    const { numPassedTests, numTotalTests } = JSON.parse(await run(...vitest));
-    expect(numPassedTests).toBeGreaterThan(0);
-    expect(numPassedTests).toBe(numTotalTests);
-  });
+  it.for([{ repeats: "own-properties" }])(
+    "compares hidden classes, with the same answers as listing keys",
+    async ({ repeats }) => {
+      const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=internal", "--reporter=json", repeats];
+      const { numPassedTests, numTotalTests } = JSON.parse(await run(...vitest));
+      expect(numPassedTests).toBeGreaterThan(0);
+      expect(numPassedTests).toBe(numTotalTests);
+    },
+  );
 
   it("has the tiering budget that the bundled HTTP parser restores", async () => {
     const v8 = Number.parseInt(await run("-p", "process.versions.v8"), 10);

@@ -14,14 +14,15 @@ import { ROOT } from "../../scripts/workspace.mjs";
 import { INSTALL_TIMEOUT_MS, installNode, installNpm } from "../kit/install.ts";
 
 const PEERS = [
-  { name: "@google-cloud/storage", version: "9", tests: ["storage/cloud-credentials", "-t", "credentials"] },
-  { name: "@kubernetes/client-node", version: "2", tests: ["cluster/kubernetes-client"] },
+  { name: "@google-cloud/storage", version: "9", repeats: "storage/cloud-credentials", only: "credentials" },
+  { name: "@kubernetes/client-node", version: "2", repeats: "cluster/kubernetes-client" },
   {
     name: "@platformatic/kafka",
     version: "2",
-    tests: ["streaming/kafka-service", "-t", "the client|offsets|too large"],
+    repeats: "streaming/kafka-service",
+    only: "the client|offsets|too large",
   },
-  { name: "protobufjs", version: "7.5.0", tests: ["records/protobuf"] },
+  { name: "protobufjs", version: "7.5.0", repeats: "records/protobuf" },
 ];
 const COPIED = ["packages", "examples", "scripts", "test", "node_modules/@volley", "node_modules/volley"];
 const CONFIGURATION = ["package.json", "tsconfig.base.json", "vitest.config.ts"];
@@ -47,10 +48,11 @@ beforeAll(async () => {
 }, INSTALL_TIMEOUT_MS);
 afterAll(() => rmSync(directory, { recursive: true }));
 
-it.for(PEERS)("supports $name $version", { timeout: INSTALL_TIMEOUT_MS }, async ({ name, tests }) => {
+it.for(PEERS)("supports $name $version", { timeout: INSTALL_TIMEOUT_MS }, async ({ name, repeats, only }) => {
   expect(createRequire(join(copy, "packages/volley/dist/index.js")).resolve(name)).toContain(modules);
   const report = join(directory, "report.json");
   const flags = ["--maxWorkers=1", "--reporter=default", "--reporter=json", `--outputFile=${report}`];
+  const tests = only === undefined ? [repeats] : [repeats, "-t", only];
   const { stderr } = await run(join(ROOT, "node_modules/vitest/vitest.mjs"), "run", ...flags, ...tests);
   expect(stderr).not.toContain("has not been tested");
   expect(JSON.parse(readFileSync(report, "utf8")).numPassedTests).toBeGreaterThan(1);
