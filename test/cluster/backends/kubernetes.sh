@@ -66,6 +66,8 @@ import_image() {
   mkdir -m 1777 $image/root/tmp
   cp -L "$3" $image/root/usr/local/bin/
   for library in $(ldd "$3" 2>/dev/null | grep -o '/[^ ]*'); do cp -L --parents "$library" $image/root; done
+  # The loader needs this to find libraries outside its default directories, such as those of another GCC.
+  cp --parents /etc/ld.so.cache $image/root
   tar -C $image/root -cf $image/layer.tar .
   cat >$image/config.json <<END
 { "architecture": "$(dpkg --print-architecture)", "os": "linux", "config": { "Cmd": $2, "Env": ["PATH=/usr/local/bin"] },
