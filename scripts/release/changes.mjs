@@ -3,11 +3,20 @@ import { spawnSync } from "node:child_process";
 import { ROOT } from "../workspace.mjs";
 
 const DOCUMENT = /\.md$|^docs\/.*\.(png|svg)$/;
+/** The suites whose tests are not named `*.test.ts`, and have a directory to themselves. */
+const SUITE_DIRECTORIES = { backends: "test/cluster/backends/", platforms: "test/package/platforms/" };
+/** They decide which results count, and take no part in a suite other than as one of its fast tests. */
+const THESE_RULES = ["scripts/release/changes.mjs", "scripts/release/verify.test.ts"];
+
 /**
  * A benchmark counts as a test, because only the files that import it run it. Every other file may affect every suite.
  * That includes the kits, and the unit tests in packages/ and scripts/.
  */
-const TEST = /^test\/.*\.test\.ts$|^bench\//;
+function isTest(path) {
+  const directories = ["bench/", ...Object.values(SUITE_DIRECTORIES)];
+  if (directories.some((directory) => path.startsWith(directory))) return true;
+  return /^test\/.*\.test\.ts$/.test(path) || THESE_RULES.includes(path);
+}
 
 /**
  * @typedef {object} Changes
@@ -30,9 +39,9 @@ export function changesSince(commit) {
   const code = withImporters(paths.filter((path) => !DOCUMENT.test(path)));
   return {
     hasDocuments: paths.some((path) => DOCUMENT.test(path)),
-    hasOtherFiles: code.some((path) => !TEST.test(path)),
+    hasOtherFiles: code.some((path) => !isTest(path)),
     movesShards: addedOrRemoved.some((path) => path.endsWith(".long.test.ts")),
-    tests: code.filter((path) => TEST.test(path)),
+    tests: code.filter(isTest),
   };
 }
 
@@ -42,9 +51,10 @@ export function changesSince(commit) {
  * @param {import("./suites.mjs").Suite} suite
  * @param {Changes} changes
  */
-export function keepsResult({ tests = [""], notTests = [], isShard = false, checksDocuments = false }, changes) {
+export function keepsResult({ name, tests = [""], notTests = [], isShard = false, checksDocuments = false }, changes) {
   if (changes.hasOtherFiles || (checksDocuments && changes.hasDocuments) || (isShard && changes.movesShards))
     return false;
+  if (name in SUITE_DIRECTORIES && changes.tests.some((path) => path.startsWith(SUITE_DIRECTORIES[name]))) return false;
   const matches = (path, filters) => filters.some((filter) => path.toLowerCase().includes(filter.toLowerCase()));
   return !changes.tests.some((path) => matches(path, tests) && !matches(path, notTests));
 }
@@ -54,9 +64,9 @@ function withImporters(paths) {
   const found = new Set(paths);
   // The loop also visits the paths that it adds.
   for (const path of found) {
-    if (!TEST.test(path)) continue;
-    const endOfImport = `${path.slice(path.lastIndexOf("/"))}"`;
-    const importers = git("grep", "-lFz", "-e", endOfImport, "HEAD", "--", "*.ts", "*.mjs") ?? [];
+    if (!isTest(path) || THESE_RULES.includes(path)) continue;
+    const relativeImport = `"[.][^"]*${path.slice(path.lastIndexOf("/"))}"`;
+    const importers = git("grep", "-lEz", "-e", relativeImport, "HEAD", "--", "*.ts", "*.mjs") ?? [];
     for (const importer of importers) found.add(importer.slice("HEAD:".length));
   }
   return [...found];

@@ -102,11 +102,28 @@ it("repeats only the suites that check or import a changed benchmark", () => {
     script: { command: "true", tests: [] },
   });
   commit("test/a.test.ts", 'import("../bench/usage.ts");');
+  commit("commands.mjs", 'const sort = "run bench/sort.ts";');
   expect(verify().status).toBe(0);
   commit("bench/sort.ts");
   expect(verify()).toMatchObject({ status: 0, started: ["all"] });
   commit("bench/usage.ts");
   expect(verify()).toMatchObject({ status: 0, started: ["all", "a"] });
+});
+
+it("repeats a suite after a change in its own directory, and only the fast tests after one to these rules", () => {
+  const { commit, verify } = repositoryWith({
+    all: "true",
+    backends: { command: "true", tests: [] },
+    platforms: { command: "true", tests: [] },
+  });
+  commit("scripts/release/verify.mjs", 'import("./changes.mjs");');
+  expect(verify().status).toBe(0);
+  commit("test/cluster/backends/kubernetes.sh");
+  expect(verify()).toMatchObject({ status: 0, started: ["all", "backends"] });
+  commit("scripts/release/changes.mjs");
+  expect(verify()).toMatchObject({ status: 0, started: ["all"] });
+  commit("scripts/release/verify.mjs");
+  expect(verify()).toMatchObject({ status: 0, started: ["all", "backends", "platforms"] });
 });
 
 it("repeats every suite after a change to a package, a script or a kit", () => {
