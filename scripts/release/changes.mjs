@@ -3,6 +3,8 @@ import { spawnSync } from "node:child_process";
 import { ROOT } from "../workspace.mjs";
 
 const DOCUMENT = /\.md$|^docs\/.*\.(png|svg)$/;
+/** The committed copy of the record, which no suite reads. */
+const RECORD = "scripts/release/verified.json";
 /** The suites whose tests are not named `*.test.ts`, and have a directory to themselves. */
 const SUITE_DIRECTORIES = { backends: "test/cluster/backends/", platforms: "test/package/platforms/" };
 /** They decide which results count, and take no part in a suite other than as one of its fast tests. */
@@ -36,7 +38,7 @@ export function changesSince(commit) {
   const addedOrRemoved = git("diff", "--name-only", "--no-renames", "--diff-filter=AD", "-z", commit, "HEAD", "--");
   if (paths === undefined || addedOrRemoved === undefined)
     return { hasDocuments: true, hasOtherFiles: true, movesShards: true, tests: [] };
-  const code = withImporters(paths.filter((path) => !DOCUMENT.test(path)));
+  const code = withImporters(paths.filter((path) => !DOCUMENT.test(path) && path !== RECORD));
   return {
     hasDocuments: paths.some((path) => DOCUMENT.test(path)),
     hasOtherFiles: code.some((path) => !isTest(path)),

@@ -65,6 +65,13 @@ it("does not count the results of another commit", () => {
   expect(verify(["--status"])).toMatchObject({ status: 1, started: [] });
 });
 
+it("keeps every result when a copy of the record is committed", () => {
+  const { commit, verify, record } = repositoryWith({ a: "true" });
+  expect(verify().status).toBe(0);
+  commit("scripts/release/verified.json", JSON.stringify(record()));
+  expect(verify()).toMatchObject({ status: 0, started: [] });
+});
+
 it("checks only the documents after a commit that changes nothing else", () => {
   const { commit, verify } = repositoryWith({ a: "true", documents: { command: "true", checksDocuments: true } });
   expect(verify()).toMatchObject({ status: 0, started: ["a"] });
