@@ -101,7 +101,8 @@ export class ExecutorProcess {
   }
 
   async end(): Promise<void> {
-    if (this.child.connected) this.child.send({ type: "stop", reason: "the test is over" });
+    // An executor that is already exiting may refuse the message. Without a callback, that error would be uncaught.
+    if (this.child.connected) this.child.send({ type: "stop", reason: "the test is over" }, () => {});
     await this.exited;
     // A killed executor cannot remove its own files.
     removeDirectorySync(this.config.applicationDir);
