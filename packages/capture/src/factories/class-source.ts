@@ -10,6 +10,7 @@ import type { FunctionAnalysis } from "@volley/engine/analysis/function-analysis
 import { keyOf } from "@volley/engine/analysis/member-names.js";
 import type { ClassNode } from "@volley/engine/analysis/syntax.js";
 import type { AnyNode, ClassBody } from "acorn";
+import { unhashed } from "../source/unhashed-code.js";
 import type { FactoryRequest, FactorySource } from "./factory-source.js";
 import { assemble, commonEdits, PLACEHOLDER } from "./factory-source.js";
 import type { Edit } from "./source-edits.js";
@@ -127,7 +128,7 @@ export function classFactory(request: ClassRequest): FactorySource {
   if (blocks !== "") edits.push({ start: closing, end: closing, text: blocks });
   const body = applyEdits(text, edits);
   const [open, close] = node.id === null ? anonymousClassWrapper(request.name) : ["(", ")"];
-  const image = `{quiet:$volleyQuiet,setPrivate:$volleySet,getPrivate:$volleyGet,setStaticPrivate:$volleySetStatic,getStaticPrivate:$volleyGetStatic,nested:$volleyNested,setLate:$volleyLate,stamps:${outline.hasPrivateMembers},privateNames:${JSON.stringify(outline.privateFields)},made:`;
+  const image = `{quiet:$volleyQuiet,setPrivate:$volleySet,getPrivate:$volleyGet,setStaticPrivate:$volleySetStatic,${unhashed("getStaticPrivate:$volleyGetStatic,")}nested:$volleyNested,setLate:$volleyLate,stamps:${outline.hasPrivateMembers},privateNames:${JSON.stringify(outline.privateFields)},made:`;
   return assembleClass(request, { before: open, body, after: close }, image);
 }
 
@@ -149,7 +150,7 @@ function assembleClass(
   const lets = [...request.late, ...request.selfNames].map((name) => `let ${name};`).join("");
   const selves = request.selfNames.map((name) => `${name}=`).join("");
   const head =
-    `{"use strict";${lets}let $volleySet,$volleyGet,$volleySetStatic,$volleyGetStatic,$volleyNested;const $volleyQuiet={on:false};` +
+    `{"use strict";${lets}let $volleySet,$volleyGet,$volleySetStatic,${unhashed("$volleyGetStatic,")}$volleyNested;const $volleyQuiet={on:false};` +
     `const $volleyLate=${request.late.length === 0 ? "undefined" : `($v)=>{${late}}`};const $volleyClass=${selves}`;
   const wrapped = assemble(
     { early: request.early, late: [], selfNames: [], strict: false },
@@ -249,10 +250,7 @@ function setters(outline: ClassOutline): string {
       ? ""
       : `$volleySet=($o,$v)=>{${assign(outline.privateFields, "$o")}};$volleyGet=($o)=>[${read}];`;
   const statics = outline.staticPrivateFields;
-  const readStatic = statics.map((name) => `this.${name}`).join();
-  const ofClass =
-    statics.length === 0
-      ? ""
-      : `$volleySetStatic=($v)=>{${assign(statics, "this")}};$volleyGetStatic=()=>[${readStatic}];`;
+  const readStatic = unhashed(`$volleyGetStatic=()=>[${statics.map((name) => `this.${name}`).join()}];`);
+  const ofClass = statics.length === 0 ? "" : `$volleySetStatic=($v)=>{${assign(statics, "this")}};${readStatic}`;
   return own === "" && ofClass === "" ? "" : `;static{${own}${ofClass}}`;
 }

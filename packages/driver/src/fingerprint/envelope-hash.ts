@@ -6,6 +6,7 @@
 import { createHash, type Hash } from "node:crypto";
 import { basename, isAbsolute } from "node:path";
 import { NAME_HELPER, syntaxOf } from "@volley/capture/source/function-syntax.js";
+import { hashedPart } from "@volley/capture/source/unhashed-code.js";
 import { NODE, type Template } from "@volley/engine/closure/envelope-format.js";
 import {
   type EnvelopeReader,
@@ -144,8 +145,9 @@ class RootHash {
 function hashOfTemplate(template: Template): string {
   let hash = templateToHash.get(template);
   if (hash === undefined) {
+    const factory = hashedPart(template.text);
     // No loader changes the layout of a package, and parsing its many functions would take long.
-    const text = isPackageFile(template.file) ? template.text : syntaxOf(template.text);
+    const text = isPackageFile(template.file) ? factory : syntaxOf(factory);
     hash = createHash("sha256").update(text).digest("hex");
     templateToHash.set(template, hash);
   }

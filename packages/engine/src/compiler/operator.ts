@@ -30,7 +30,10 @@ interface OperatorBase<P> {
   readonly facts: OperatorFacts | ((node: RddNode<P>) => OperatorFacts);
   /** User functions and values that the emitted code binds, in the order of `e.binding(index)`. Captured when the action is called. */
   bindings?(params: P): readonly unknown[];
-  /** @internal The fields of bound objects that say how rows are computed, but not which. `durable` does not compare them. */
+  /**
+   * @internal The fields of parameters and of bound objects that say how rows are computed, but not which. `durable` stores a
+   * hash of the names and values of the others, so adding or renaming one of those makes it compute stored rows again.
+   */
   readonly tuningFields?: readonly string[];
   /** Returns the parameters that `emit` depends on (all by default). Generated code is reused when they are equal. */
   codeParams?(params: P): unknown;

@@ -83,6 +83,7 @@ const joinOperator = defineOperator<JoinParams>({
   shape: "partition",
   facts: { ...ROW_FACTS, layout: JOINED_ROW },
   repeats: "row",
+  tuningFields: ["isShuffled"],
   partitions,
   inputs,
   useOfInput: useOfJoined,

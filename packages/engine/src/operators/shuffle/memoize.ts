@@ -3,7 +3,7 @@
  * calls, and a second shuffle returns the results to the positions of their rows.
  */
 
-import { inheritedFactsOf, type RowOrder } from "../../compiler/inherited-facts.js";
+import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
 import { tuple } from "../../compiler/ir/expression.js";
 import type { CustomRowOperator, PartitionOperator } from "../../compiler/operator.js";
 import { PARTITION_FUNCTION_FACTS, ROW_FACTS } from "../../compiler/operator-facts.js";
@@ -39,8 +39,9 @@ interface MemoizedParams extends CallParams {
 }
 
 interface RestoreParams extends Omit<KeyParams, "key"> {
-  /** That of the input. The shuffles sort only to restore it. */
-  readonly order: RowOrder;
+  /** Whether the input was sorted. The shuffles sort only to restore its order. */
+  readonly wasSorted: boolean;
+  readonly acrossPartitions: boolean;
 }
 
 const keyOperator = defineOperator<KeyParams, CustomRowOperator<KeyParams>>({
@@ -96,9 +97,10 @@ const restoreOperator = defineOperator<RestoreParams, PartitionOperator<RestoreP
   facts: ({ params }) => ({
     ...ROW_FACTS,
     yields: params.kind === "flatMap" ? "sharedObjects" : "inputRows",
-    order: params.order,
+    order: params.acrossPartitions ? "sortsAll" : params.wasSorted ? "sorts" : "loses",
     partitionsFrom: "mixed",
   }),
+  tuningFields: ["acrossPartitions"],
   codeParams: ({ kind }) => kind,
   // A range partitioner has one partition even if the input has none.
   partitions: (node) => node.params.layout.numPartitions,
@@ -115,10 +117,11 @@ export function memoized(make: NodeFactory, parent: RddNode, key: KeyParams["key
   const keyed = make(keyOperator.kind, [parent], { key, kind, layout });
   const called = make(callOperator.kind, [partitionBy(make, keyed, layout.byHash, sorted)], params);
   const restored = partitionBy(make, called, layout.byPosition, sorted);
+  const { order } = inheritedFactsOf(parent);
   return make(
     restoreOperator.kind,
     [restored],
-    { kind, layout, order: inheritedFactsOf(parent).order },
+    { kind, layout, wasSorted: order !== "loses", acrossPartitions: order === "sortsAll" },
     kind === "filter" ? { partitioner: parent.partitioner } : {},
   );
 }
