@@ -162,7 +162,10 @@ describe("a running application", () => {
     await visit(page, "stages", "Stages");
     await page.getByRole("searchbox").fill("sum at");
     await page.getByRole("button", { name: "Stage", exact: true }).click({ clickCount: 2 });
-    await expect.poll(async () => (await rowsOf(page, "Stages")).length).toBe(25);
+    // The page may still show the last stage as running, and its row would change.
+    await expect
+      .poll(async () => (await rowsOf(page, "Stages")).map((row) => row.State))
+      .toEqual(Array(25).fill("succeeded"));
     const rows = await rowsOf(page, "Stages");
     const link = page.locator("td a").last();
     await link.scrollIntoViewIfNeeded();
