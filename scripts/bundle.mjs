@@ -21,7 +21,16 @@ import { parseSync } from "vite";
 import { undiciPatches } from "./patches/plugin.mjs";
 import { esbuildTaskCode, REGISTRY, taskCodeDirectories } from "./task-code/register.mjs";
 import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
-import { DIST, externalPackages, INTERNAL_ENTRY, LIBRARIES, LIBRARY_ENTRIES, ROOT, readJson } from "./workspace.mjs";
+import {
+  DIST,
+  externalPackages,
+  INTERNAL_ENTRY,
+  LIBRARIES,
+  LIBRARY_ENTRIES,
+  NODE_MIN,
+  ROOT,
+  readJson,
+} from "./workspace.mjs";
 
 /** The entry points of the processes and threads that Volley starts. */
 const PROGRAMS = {
@@ -35,6 +44,9 @@ const WASM_FILES = ["@foxglove/wasm-bz2/wasm/module.wasm", "parquet-wasm/node/pa
 
 /** Every job needs these files. The main entry checks them, because an executor could not explain their absence. */
 const REQUIRED_FILES = ["entries/executor.cjs", "entries/slot.cjs", "code/executor.cjs", "code/slot.cjs"];
+
+/** The entries and the boot script check the version of Node, so older versions must be able to parse them. */
+const ENTRY_TARGET = "node18";
 
 const TRACING_HINTS = "traced-files.cjs";
 
@@ -69,7 +81,7 @@ export function bundleOptions() {
     absWorkingDir: ROOT,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["volley-source"],
     // The default entry of ml-matrix has its dependencies inlined, which would hide them from the SBOM.
     alias: { "ml-matrix": join(ROOT, "node_modules/ml-matrix/src/index.js") },
@@ -293,6 +305,7 @@ function writeBootScript(out) {
   return build({
     ...options,
     entryPoints: ["packages/driver/src/cluster/boot-main.ts"],
+    target: ENTRY_TARGET,
     format: "cjs",
     define: { ...options.define, "import.meta.url": '"file:///volley/dist/boot.cjs"' },
     outfile: join(out, "entries/boot.cjs"),
@@ -444,7 +457,8 @@ function writeEntry(outfile, format, lines, footer = "") {
     bundle: true,
     external: ["*.cjs", ...externalPackages()],
     platform: "node",
-    target: "node20",
+    target: ENTRY_TARGET,
+    define: { __nodeMin: JSON.stringify(NODE_MIN) },
     format,
     footer: { js: footer },
     logLevel: "silent",

@@ -247,7 +247,7 @@ export const COMMANDS = {
     ),
     pack: command("the tarball to publish", "node scripts/release/pack.mjs"),
     rehearse: command(
-      "publishes on loopback, installs and runs the README. Select with `-- --node=24 --managers=npm`",
+      "publishes on loopback, installs and runs the README. Select with `-- --managers=npm`",
       "run test/package/releases/rehearse.ts",
     ),
     verify: command(

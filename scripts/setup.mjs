@@ -8,10 +8,7 @@ import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isStale, recordBuild } from "./stamp.mjs";
-import { ROOT, readJson } from "./workspace.mjs";
-
-/** The oldest Node that loads ES modules through `require` without a flag. */
-const NODE_MIN = [20, 19];
+import { NODE_MIN, ROOT, readJson } from "./workspace.mjs";
 
 /** Installs and builds if necessary. Prints a line for each step that it takes, and throws if one fails. */
 export async function ensureReady({ build = true } = {}) {
@@ -22,9 +19,10 @@ export async function ensureReady({ build = true } = {}) {
 }
 
 function checkNode() {
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  const enough = major > NODE_MIN[0] || (major === NODE_MIN[0] && minor >= NODE_MIN[1]);
-  if (!enough) throw new Error(`Volley needs Node ${NODE_MIN.join(".")} or later, this is ${process.versions.node}`);
+  const { node } = process.versions;
+  if (node.localeCompare(NODE_MIN, "en", { numeric: true }) >= 0) return;
+  console.error(`Volley needs Node ${NODE_MIN} or later, but this is Node ${node}.`);
+  process.exit(1);
 }
 
 function ensureInstalled() {

@@ -19,11 +19,6 @@ try {
   console.error(`start: ${error.message}`);
   process.exit(1);
 }
-// The example runs in this process, like a user's script. Node strips types by itself from version 22.18.
-if (!process.features["typescript"]) {
-  const { register } = await import("node:module");
-  register("./typescript-hook.mjs", import.meta.url);
-  process.setSourceMapsEnabled(true);
-}
+// The example runs in this process, like a user's script.
 process.argv.splice(1, 2, script);
 await import(pathToFileURL(script).href);

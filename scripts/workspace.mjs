@@ -42,5 +42,8 @@ export function externalPackages() {
   return Object.keys({ ...dependencies, ...peerDependencies });
 }
 
+/** The oldest Node that Volley runs on, as `major.minor`. */
+export const NODE_MIN = readJson("packages/volley/package.json").engines.node.replace(">=", "");
+
 /** The version of the published package. */
 export const VERSION = readJson("packages/volley/package.json").version;

@@ -22,13 +22,11 @@ jobs:
       fail-fast: false
       matrix:
         os: [windows-latest, macos-latest, ubuntu-latest]
-        # The oldest version that `engines` allows, and each later major version with long-term support.
-        node: ["20.19.0", "22", "24", "26"]
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm start
       - run: npm test -- packages/storage/src/paths packages/engine/src/lib/call-sites/call-site

@@ -1,6 +1,6 @@
 /**
  * Shows what more slots cost: the CPU time of a first run by kind of thread, and the peak memory, for 2, 8 and 16 slots. The
- * slots need no real cores, because wall time is not measured. Linux only, with Node 24 or later, which names its threads.
+ * slots need no real cores, because wall time is not measured. Linux only.
  *
  * `npm run bench machines -- [scale] [part of a job's name]`. At scale 1, each job takes about five CPU seconds on two slots.
  */

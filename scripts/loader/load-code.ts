@@ -1,6 +1,6 @@
 /**
  * Runs a bundle through V8's code cache. Compiling a bundle takes 30 to 60 ms, and a job starts three programs (the
- * driver, the executor and its slots). Loading from the cache takes a third of that. Node 20 has no such cache built in.
+ * driver, the executor and its slots). Loading from the cache takes a third of that. Node's own compile cache is slower.
  *
  * The cache is stored next to the code, so anyone who can write to it could also change the code. A read-only
  * installation runs without a cache. V8 barely validates cached data, so the file name includes the hash and the path of
@@ -26,6 +26,7 @@ import { Script } from "node:vm";
 import { isMainThread } from "node:worker_threads";
 import * as zlib from "node:zlib";
 import { bundledError } from "./bundled-error.ts";
+import { checkNode } from "./check-node.ts";
 
 const CHECKSUM_BYTES = 4;
 /** Cache files per program. Each Node version and each set of V8 flags needs its own. */
@@ -53,6 +54,7 @@ type Program = (
  * @param shared for a library, the modules that it imports from other bundles, by specifier
  */
 export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shared?: Record<string, object>): object {
+  checkNode();
   const file = requireFile(entryMeta.url, path);
   // Bundles are ASCII, and latin1 is the fastest encoding to decode.
   const source = readFileSync(file, "latin1");
@@ -70,9 +72,9 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shar
   const cacheDirectory = join(dirname(file), "../.code-cache");
   const name = basename(file, ".cjs");
   const tag = cachedDataVersionTag();
-  const enabled = process.env["VOLLEY_CODE_CACHE"] !== "off" && zlib.crc32 !== undefined;
+  const enabled = process.env["VOLLEY_CODE_CACHE"] !== "off";
   // Cached code remembers its file name, so stack traces would show the old path after an installation has moved.
-  // Node 20.19 and 20.20 have the same tag, but each crashes on the other's cache.
+  // Two versions of Node may have the same tag, and yet crash on each other's cache.
   const owner = enabled ? zlib.crc32(`${file} ${process.version}`) : 0;
   const cacheFile = join(cacheDirectory, `${name}-${hash}-${tag}-${owner}.bin`);
   const cachedData = enabled ? readCache(cacheFile) : undefined;

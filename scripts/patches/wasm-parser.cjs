@@ -5,8 +5,8 @@
  */
 const { setFlagsFromString } = require("node:v8");
 
-/** The default of `--wasm-tiering-budget` by major version of V8 (Node 20, 22, 24 and 26). */
-const DEFAULT_BUDGETS = { 11: 1_800_000, 12: 13_000_000, 13: 13_000_000, 14: 13_000_000 };
+/** The default of `--wasm-tiering-budget` by major version of V8. Node 26 has V8 14. */
+const DEFAULT_BUDGETS = { 14: 13_000_000 };
 exports.DEFAULT_BUDGETS = DEFAULT_BUDGETS;
 const LARGE_BUDGET = 100_000_000;
 

@@ -16,10 +16,10 @@ const LEFT_OUT = ["!docs/internals", "!docs/.vitepress", "!docs/package*.json"];
  * `exports`, because `import "volley"` would then find the root from any file outside a workspace.
  */
 export function rootManifest() {
-  const { workspaces, scripts, devDependencies } = readJson("package.json");
+  const { workspaces, scripts, overrides, devDependencies } = readJson("package.json");
   const { name, version, type, license, engines, bin, files, dependencies } = readJson("packages/volley/package.json");
   const shared = { name, version, private: true, type, license, engines, bin, files: [...files, ...LEFT_OUT] };
-  return textOf({ ...shared, workspaces, scripts, dependencies, devDependencies });
+  return textOf({ ...shared, workspaces, scripts, dependencies, overrides, devDependencies });
 }
 
 function textOf(manifest) {

@@ -1,4 +1,5 @@
 /** Pass this file to Node's `--import`, after tsx, to run the libraries from their sources. */
-import { register } from "node:module";
+import { registerHooks } from "node:module";
+import { load, resolve } from "./source-hooks.mjs";
 
-register("./source-hooks.mjs", import.meta.url);
+registerHooks({ load, resolve });

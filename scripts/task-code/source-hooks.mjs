@@ -11,8 +11,8 @@ export function resolve(specifier, context, nextResolve) {
   return nextResolve(entry === undefined ? specifier : pathToFileURL(join(ROOT, entry)).href, context);
 }
 
-export async function load(url, context, nextLoad) {
-  const loaded = await nextLoad(url, context);
+export function load(url, context, nextLoad) {
+  const loaded = nextLoad(url, context);
   const registration = url.startsWith("file:") ? registrationOf(fileURLToPath(url), directories) : undefined;
   return registration === undefined ? loaded : { ...loaded, source: `${loaded.source}${registration}` };
 }

@@ -82,9 +82,23 @@ it("recomputes a shuffle whose executor's port has been taken by another applica
   expect(await theirs.sum()).toBe(2800);
 });
 
-it("rejects another major version of Node, unless that is allowed", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  const major = process.version.startsWith("v24.") ? 22 : 24;
-  const node = installNode(major);
+it("names the Node that it needs on a host with an older one", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+  await using vc = await create({});
+  const { status, stderr } = await startExecutor(vc, [], installNode(22)).ended;
+  expect([status, stderr]).toEqual([
+    1,
+    expect.stringContaining("Volley needs Node 26.15 or later, but this is Node 22."),
+  ]);
+});
+
+it("rejects another major version of Node, unless that is allowed", async () => {
+  // No later major version exists yet, so this program only claims to be one.
+  const major = Number.parseInt(process.versions.node, 10) + 1;
+  const node = `${secretFile}-node`;
+  const claim = `Object.defineProperty(process.versions,"node",{value:"${major}.0.0"})`;
+  writeFileSync(node, `#!/bin/sh\nexec "${process.execPath}" --import 'data:text/javascript,${claim}' "$@"`, {
+    mode: 0o755,
+  });
   await using strict = await create({ noExecutorsTimeoutMs: 1_000 });
   const reason = expect.stringMatching(new RegExp(`runs Node ${major}, .*allowMixedNodeVersions`));
   const { status, stderr } = await startExecutor(strict, [], node).ended;
@@ -93,8 +107,7 @@ it("rejects another major version of Node, unless that is allowed", { timeout: I
 
   await using lenient = await create({ allowMixedNodeVersions: true });
   startExecutor(lenient, [], node);
-  const versions = lenient.range(0, 1, 1, 1).map(() => Number.parseInt(process.versions.node, 10));
-  expect(await versions.collect()).toEqual([major]);
+  expect(await lenient.range(0, 4).sum()).toBe(6);
 });
 
 it.each([false, true])("reaches a driver and an executor behind a NAT (insecure: %s)", async (insecure) => {

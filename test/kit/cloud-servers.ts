@@ -76,7 +76,12 @@ async function startFakeGcs(): Promise<CloudServer> {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const address = ["-scheme", "http", "-host", "127.0.0.1", "-port", port, "-external-url", url];
-  const storage = new Storage({ apiEndpoint: url, projectId: "test", retryOptions: { autoRetry: false } });
+  const storage = new Storage({
+    apiEndpoint: url,
+    projectId: "test",
+    apiKey: "test",
+    retryOptions: { autoRetry: false },
+  });
   const args = [...address, "-backend", "memory", "-log-level", "error"];
   const stop = await startServer(join(directory, "fake-gcs-server"), args, {}, () => storage.createBucket("test"));
   const bucket = storage.bucket("test");

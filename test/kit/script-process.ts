@@ -21,7 +21,7 @@ export async function bundleScript(source: string, target: string): Promise<void
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node20",
+    target: "node26",
     sourcemap: true,
     logLevel: "silent",
     conditions: ["volley-source"],

@@ -84,38 +84,40 @@ describe("volley, packed and installed into an empty directory", () => {
     expect(manifest.preferUnplugged).toBe(true); // Node cannot start programs from inside Yarn's archives.
   });
 
-  it.each([22, 24, 26])(
-    "loads every subpath and runs jobs on Node %i",
-    { timeout: INSTALL_TIMEOUT_MS },
-    async (major) => {
-      const node = installNode(major);
-      const names = JSON.stringify(["volley", ...PUBLIC_LIBRARIES.map((name) => `volley/${name}`)]);
-      const script = `Promise.all(${names}.map(async (name) => {
+  it("says on Node 22 which version it needs", { timeout: INSTALL_TIMEOUT_MS }, async () => {
+    const sentence = /Volley needs Node 26\.15 or later, but this is Node 22\.[\d.]+\n/;
+    const programs = [["module.mjs"], ["common.cjs"], [join(installed, "bin/volley.js"), "--help"]];
+    const scripts = [[join(ROOT, "scripts/start.mjs")], [join(ROOT, "scripts/run-tool.mjs"), "vitest", "run"]];
+    for (const args of [...programs, ...scripts])
+      await expect(run(installNode(22), args, { cwd: project() })).rejects.toThrow(sentence);
+  });
+
+  it("loads every subpath, and runs TypeScript in a CommonJS package", async () => {
+    const node = process.execPath;
+    const names = JSON.stringify(["volley", ...PUBLIC_LIBRARIES.map((name) => `volley/${name}`)]);
+    const script = `Promise.all(${names}.map(async (name) => {
       const imported = await import(name);
       return Object.entries(require(name)).every(([key, value]) => imported[key] === value);
-    })).then((same) => console.log(process.versions.node.split(".")[0], same.every(Boolean)));`;
-      const options = { cwd: project() };
-      expect(await run(node, ["--input-type=commonjs", "-e", script], options)).toEqual({
-        stdout: `${major} true\n`,
-        stderr: "",
-      });
-      for (const consumer of ["module.mjs", "common.cjs"])
-        expect(await run(node, [consumer], options)).toEqual(await run(process.execPath, [consumer], options));
+    })).then((same) => console.log(same.every(Boolean)));`;
+    const options = { cwd: project() };
+    expect(await run(node, ["--input-type=commonjs", "-e", script], options)).toEqual({
+      stdout: "true\n",
+      stderr: "",
+    });
 
-      const cwd = join(project(), `commonjs-${major}`);
-      mkdirSync(cwd);
-      writeFileSync(join(cwd, "package.json"), JSON.stringify({ type: "commonjs" }));
-      const job = `import { VolleyContext } from "volley";
+    const cwd = join(project(), "commonjs");
+    mkdirSync(cwd);
+    writeFileSync(join(cwd, "package.json"), JSON.stringify({ type: "commonjs" }));
+    const job = `import { VolleyContext } from "volley";
       const vc = await VolleyContext.create({ master: "local[1]" });
       console.log(await vc.range(0, 4).map((x: number) => x * 2).sum());
       await vc.stop();`;
-      writeFileSync(join(cwd, "job.ts"), job);
-      expect(await run(node, [join(installed, "bin/volley.js"), "run", "job.ts"], { cwd })).toEqual({
-        stdout: "12\n",
-        stderr: "",
-      });
-    },
-  );
+    writeFileSync(join(cwd, "job.ts"), job);
+    expect(await run(node, [join(installed, "bin/volley.js"), "run", "job.ts"], { cwd })).toEqual({
+      stdout: "12\n",
+      stderr: "",
+    });
+  });
 
   for (const consumer of ["module.mjs", "common.cjs"]) {
     it(`runs a job from ${consumer}`, async () => {

@@ -1,5 +1,5 @@
 /**
- * Repeats tests with the other major versions of the optional peers, most of which do not run on Node 20. Executors resolve
+ * Repeats tests with the oldest supported major versions of the optional peers. Executors resolve
  * peers from Volley's own files, so the tests run in a copy of the repository.
  */
 
@@ -11,14 +11,14 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ROOT } from "../../scripts/workspace.mjs";
-import { INSTALL_TIMEOUT_MS, installNode, installNpm } from "../kit/install.ts";
+import { INSTALL_TIMEOUT_MS, installNpm } from "../kit/install.ts";
 
 const PEERS = [
-  { name: "@google-cloud/storage", version: "9", repeats: "storage/cloud-credentials", only: "credentials" },
-  { name: "@kubernetes/client-node", version: "2", repeats: "cluster/kubernetes-client" },
+  { name: "@google-cloud/storage", version: "7", repeats: "storage/cloud-credentials", only: "credentials" },
+  { name: "@kubernetes/client-node", version: "1", repeats: "cluster/kubernetes-client" },
   {
     name: "@platformatic/kafka",
-    version: "2",
+    version: "1",
     repeats: "streaming/kafka-service",
     only: "the client|offsets|too large",
   },
@@ -30,7 +30,7 @@ const CONFIGURATION = ["package.json", "tsconfig.base.json", "vitest.config.ts"]
 const directory = mkdtempSync(join(tmpdir(), "peer-versions-"));
 const copy = join(directory, "repository");
 let modules: string;
-const run = (...args: string[]) => promisify(execFile)(installNode(24), args, { cwd: copy });
+const run = (...args: string[]) => promisify(execFile)(process.execPath, args, { cwd: copy });
 
 beforeAll(async () => {
   const installation = `peers-${PEERS.map(({ version }) => version).join("-")}`;

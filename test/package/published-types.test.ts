@@ -48,7 +48,7 @@ it("the examples compile against them, and uses of internal members do not", { t
   writeFileSync(join(project, "package.json"), JSON.stringify({ type: "module" }));
   writeFileSync(join(project, "misuse.ts"), MISUSE);
   const compilerOptions = {
-    target: "es2023",
+    target: "esnext",
     module: "nodenext",
     types: ["node"],
     paths: { volley: ["./types/volley/index.d.mts"], "volley/*": ["./types/*/index.d.mts"] },

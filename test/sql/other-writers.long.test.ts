@@ -6,7 +6,7 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import fc from "fast-check";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 import { beforeAll, describe, expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
 import { INSTALL_TIMEOUT_MS, installPython } from "../kit/install.ts";
@@ -40,8 +40,8 @@ for (const [name, test] of Object.entries(VIEWS)) await duckDb.run(`CREATE VIEW 
 
 /** Returns a query of the kinds that statistics can answer or prune. */
 function randomScan(seed: number): string {
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 });
-  const choose = <T>(choices: readonly T[]): T => choices[numbers.pop()! % choices.length]!;
+  const random = new Prng(seed);
+  const choose = <T>(choices: readonly T[]): T => choices[random.nextUint32() % choices.length]!;
   const column = () => choose(["v", "f", "r.x"]);
   const value = () => choose(["0", "2.5", "5", "5", "9", "100", "'NaN'::DOUBLE", "'Infinity'::DOUBLE"]);
   const test = () =>

@@ -1,6 +1,6 @@
 /** Generates queries over the tables of tables.ts. Every subquery has the columns k, v and s, so that any two compose. */
 
-import fc from "fast-check";
+import { Prng } from "@volley/engine/lib/math/prng.js";
 
 const JOINS = ["INNER", "LEFT", "RIGHT", "FULL"];
 const SET_OPERATORS = ["UNION ALL", "UNION", "INTERSECT", "INTERSECT ALL", "EXCEPT", "EXCEPT ALL"];
@@ -32,8 +32,8 @@ const WINDOWS = [
 ];
 
 function chooser(seed: number) {
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 300 });
-  return <T>(choices: readonly T[]): T => choices[(numbers.pop() as number) % choices.length] as T;
+  const random = new Prng(seed);
+  return <T>(choices: readonly T[]): T => choices[random.nextUint32() % choices.length] as T;
 }
 
 /** Returns one join between filtered or grouped tables. Consecutive seeds have different types of join. */

@@ -1,13 +1,11 @@
 /**
- * Compiles TypeScript to JavaScript with Sucrase. Node 20 cannot strip types, and tsx cannot be a dependency because it
- * needs an install script.
+ * Compiles TypeScript to JavaScript with Sucrase. Node's own type stripping refuses enums and parameter properties, and tsx
+ * cannot be a dependency because it needs an install script.
  */
 
 import { parse, tokenizer } from "acorn";
 import { transform } from "sucrase";
 
-/** The first major Node version that runs `using` and `await using` declarations. */
-const NODE_WITH_USING = 24;
 const USE_TSX = `run "npm install --save-dev tsx" and set "type": "module" in package.json`;
 
 /**
@@ -16,7 +14,7 @@ const USE_TSX = `run "npm install --save-dev tsx" and set "type": "module" in pa
  */
 export function removeTypes(source: string, filePath: string): string {
   const { code, sourceMap } = compile(source, filePath);
-  checkSyntaxIsSupported(code, filePath);
+  rejectDecorators(code, filePath);
   const map = Buffer.from(JSON.stringify(sourceMap)).toString("base64");
   return `${code}\n//# sourceMappingURL=data:application/json;base64,${map}`;
 }
@@ -63,24 +61,16 @@ function compile(source: string, filePath: string) {
   }
 }
 
-/** Sucrase leaves `using` and decorators as they are, and Node's own error for them does not say what to do. */
-function checkSyntaxIsSupported(code: string, filePath: string): void {
-  const lacksUsing = Number.parseInt(process.versions.node, 10) < NODE_WITH_USING;
+/** Sucrase leaves decorators as they are, and Node's own error for them does not say what to do. */
+function rejectDecorators(code: string, filePath: string): void {
   // Most files need no second parse. A match may be inside a string or a comment, so the parser decides.
-  if (!/(^|\s)@\w/.test(code) && !(lacksUsing && /\busing\s/.test(code))) return;
+  if (!/(^|\s)@\w/.test(code)) return;
   try {
-    // `using` was added in ECMAScript 2026.
-    parse(code, { ecmaVersion: lacksUsing ? 2025 : "latest", sourceType: "module" });
+    parse(code, { ecmaVersion: "latest", sourceType: "module" });
   } catch (error) {
     const { pos, loc } = error as { pos: number; loc: { line: number } };
-    const at = `${filePath}:${loc.line}`;
-    if (code[pos] === "@") throw syntaxError(`Node cannot run decorators. To have them compiled, ${USE_TSX}.`, at);
-    if (lacksUsing && /\busing\s+$/.test(code.slice(0, pos)))
-      throw syntaxError(
-        `"using" and "await using" need Node ${NODE_WITH_USING}, and this is Node ${process.versions.node}. ` +
-          `Write "const vc = ..." and call "await vc.stop()" in a finally block, or ${USE_TSX}.`,
-        at,
-      );
+    if (code[pos] === "@")
+      throw syntaxError(`Node cannot run decorators. To have them compiled, ${USE_TSX}.`, `${filePath}:${loc.line}`);
     // Node reports any other syntax error when it loads the code.
   }
 }

@@ -10,9 +10,6 @@ import { isatty } from "node:tty";
 import { pathToFileURL } from "node:url";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 
-/** From this major version on, `module.register` prints a deprecation warning. */
-const NODE_WITHOUT_REGISTER = 26;
-
 /**
  * Passes on the script's input, output and signals, and resolves with its exit status. As in a shell, that is 128 plus
  * the signal's number if a signal ended it. Rejects with FILE_NOT_FOUND.
@@ -56,10 +53,7 @@ function typeScriptLoader(script: string): string {
     if ((error as NodeJS.ErrnoException).code !== "MODULE_NOT_FOUND") throw error;
   }
   const hooks = JSON.stringify(new URL("./typescript-hooks.cjs", import.meta.url).href);
-  const register =
-    Number.parseInt(process.versions.node, 10) < NODE_WITHOUT_REGISTER
-      ? `module.register(${hooks})`
-      : `module.registerHooks((await import(${hooks})).default)`;
+  const register = `module.registerHooks((await import(${hooks})).default)`;
   const source = `import module from "node:module"; process.setSourceMapsEnabled(true); ${register};`;
   return `data:text/javascript,${encodeURIComponent(source)}`;
 }

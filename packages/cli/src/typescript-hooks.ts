@@ -1,28 +1,23 @@
 /**
- * Module hooks that run TypeScript in projects without tsx. They work with `module.register`, which makes the next hook
- * asynchronous, and with `module.registerHooks`, which does not.
+ * Module hooks that run TypeScript in projects without tsx.
  * See https://nodejs.org/api/module.html#customization-hooks.
  */
 
 import { existsSync, readFileSync } from "node:fs";
-import type { LoadHook, ResolveHook } from "node:module";
+import type { LoadHookSync, ResolveHookSync } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { removeTypes } from "./remove-types.js";
 
 /** As in tsc, a TypeScript file may import `./file.ts` as `./file.js` or `./file`. */
-export const resolve: ResolveHook = (specifier, context, nextResolve) => {
+export const resolve: ResolveHookSync = (specifier, context, nextResolve) => {
   const { parentURL } = context;
   if (/^volley($|\/)/.test(specifier)) {
-    const resolveOwn = (error: unknown) => {
+    try {
+      return nextResolve(specifier);
+    } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "ERR_MODULE_NOT_FOUND") throw error;
       // A script outside any project uses the package that provides the command.
       return nextResolve(specifier, { ...context, parentURL: pathToFileURL(__filename).href });
-    };
-    try {
-      const resolved = nextResolve(specifier);
-      return resolved instanceof Promise ? resolved.catch(resolveOwn) : resolved;
-    } catch (error) {
-      return resolveOwn(error);
     }
   }
   if (parentURL === undefined || !isTypeScript(parentURL) || !specifier.startsWith(".")) return nextResolve(specifier);
@@ -31,7 +26,7 @@ export const resolve: ResolveHook = (specifier, context, nextResolve) => {
   return nextResolve(found ?? specifier);
 };
 
-export const load: LoadHook = (url, _context, nextLoad) => {
+export const load: LoadHookSync = (url, _context, nextLoad) => {
   if (!isTypeScript(url)) return nextLoad(url);
   const filePath = fileURLToPath(url);
   const source = removeTypes(readFileSync(filePath, "utf8"), filePath);

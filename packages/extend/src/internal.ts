@@ -93,7 +93,6 @@ export {
   warnOnce,
   withArgumentCheck,
   withChecksum,
-  withExactIntegers,
   withoutSecrets,
   withRetries,
 } from "./task/api.js";

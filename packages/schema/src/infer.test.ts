@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type InferenceOptions, TypeInference } from "./infer.js";
 import type { ValueType } from "./type.js";
@@ -57,7 +57,7 @@ it("names the field of a circular value", () => {
   expect(() => infer([{ a: 1, loop }])).toThrow(/field "loop" .* circular/);
 });
 
-it("does not depend on the order of the values", () => {
+it("does not depend on the order of the values", async () => {
   const scalar = fc.constantFrom<unknown>(null, 1, 0.5, 2n, "a");
   const item = fc.oneof(scalar, fc.array(scalar, { maxLength: 2 }), fc.record({ a: scalar }));
   const outcome = (values: unknown[]) => {
@@ -70,5 +70,5 @@ it("does not depend on the order of the values", () => {
   const property = fc.property(fc.array(fc.array(item, { maxLength: 2 }), { maxLength: 3 }), (values) => {
     expect(outcome(values.toReversed())).toBe(outcome(values));
   });
-  fc.assert(property, { seed: 1, numRuns: 5000 });
+  await fc.assert(property, { seed: 1, numRuns: 5000 });
 });

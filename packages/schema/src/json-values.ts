@@ -1,6 +1,5 @@
 /** The JSON form of values, for JSON files and JSON columns. convert.ts is its inverse. */
 
-import { withExactIntegers } from "volley/internal";
 import { formatScalar } from "./text-values.js";
 import { childPath, isRecord, kindOf } from "./values.js";
 
@@ -8,11 +7,6 @@ import { childPath, isRecord, kindOf } from "./values.js";
 const DEPTH_MAX = 512;
 
 type Invalid = (path: string, value: unknown, problem: string) => Error;
-
-interface Conversion {
-  readonly invalid: Invalid;
-  readonly placeholderOf: (value: bigint) => unknown;
-}
 
 /**
  * Like `JSON.stringify`, but converts the values that it would reject, drop or replace with null. Bigints become numbers with
@@ -23,24 +17,24 @@ interface Conversion {
  * @example toJsonText(row, (path, value, problem) => new Error(`${path}: ${problem}`))
  */
 export function toJsonText(value: unknown, invalid: Invalid): string {
-  return withExactIntegers((placeholderOf) => JSON.stringify(toJson(value, "", 0, { invalid, placeholderOf })));
+  return JSON.stringify(toJson(value, "", 0, invalid));
 }
 
-function toJson(value: unknown, path: string, depth: number, conversion: Conversion): unknown {
+function toJson(value: unknown, path: string, depth: number, invalid: Invalid): unknown {
   if (value === null || value === undefined) return null;
   if (typeof value === "string" || typeof value === "boolean" || Number.isFinite(value)) return value;
-  if (typeof value === "bigint") return conversion.placeholderOf(value);
-  if (depth > DEPTH_MAX) throw conversion.invalid(path.split(".")[0]!, value, "it is circular or nested too deeply");
+  if (typeof value === "bigint") return JSON.rawJSON(String(value));
+  if (depth > DEPTH_MAX) throw invalid(path.split(".")[0]!, value, "it is circular or nested too deeply");
   const kind = kindOf(value);
   // A Map becomes a list of pairs, as in saveAsTextFile.
   if (kind === "list" || kind === "map")
-    return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, conversion));
+    return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, invalid));
   const { toJSON } = value as { toJSON?: unknown };
   if (typeof toJSON === "function" && kind !== "date" && kind !== "bytes")
-    return toJson(toJSON.call(value), path, depth + 1, conversion);
-  if (isRecord(value)) return toJsonObject(value, path, depth, conversion);
+    return toJson(toJSON.call(value), path, depth + 1, invalid);
+  if (isRecord(value)) return toJsonObject(value, path, depth, invalid);
   const text = formatScalar(value);
-  if (text === undefined) throw conversion.invalid(path, value, "JSON cannot hold it. Convert it with map first");
+  if (text === undefined) throw invalid(path, value, "JSON cannot hold it. Convert it with map first");
   return text;
 }
 
@@ -48,14 +42,14 @@ function toJsonObject(
   record: Record<string, unknown>,
   path: string,
   depth: number,
-  conversion: Conversion,
+  invalid: Invalid,
 ): Record<string, unknown> {
   // Assigning to a copy also works for a field named __proto__.
   const object = { ...record };
   for (const name of Object.keys(object)) {
     const value = object[name];
     if (value !== undefined && typeof value !== "string" && !Number.isFinite(value))
-      object[name] = toJson(value, childPath(path, name), depth + 1, conversion);
+      object[name] = toJson(value, childPath(path, name), depth + 1, invalid);
   }
   return object;
 }

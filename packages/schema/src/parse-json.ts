@@ -1,12 +1,10 @@
 import { warnOnce } from "volley/internal";
-import { isRecord } from "./values.js";
 
-/** A string or a number. Matching strings keeps the digits in them from being taken for numbers. */
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const LONG_INTEGER = /^-?\d{16,}$/;
+const INTEGER = /^-?\d+$/;
+/** An integer beyond 2^53, or a number beyond the doubles, has one of these. */
+const MANY_DIGITS = /\d{16}|e\+?\d{3}/i;
 /** Deeper values are not visited, and their text is searched instead. */
 const DEPTH_MAX = 100;
-const BIGINT_MARKER = "\u0000bigint";
 
 /**
  * Like `JSON.parse`, but returns an integer beyond 2^53 as a bigint instead of rounding it.
@@ -16,22 +14,18 @@ const BIGINT_MARKER = "\u0000bigint";
  */
 export function parseJson(text: string): unknown {
   const rounded: unknown = JSON.parse(text);
-  if (!mayBeRounded(rounded, 0)) return rounded;
-  // A reviver cannot see the digits of a number before Node 21.
-  const marked = text.replace(STRING_OR_NUMBER, (token) => {
-    const number = Number(token);
-    if (LONG_INTEGER.test(token) && !Number.isSafeInteger(number)) return JSON.stringify({ [BIGINT_MARKER]: token });
-    if (Math.abs(number) === Number.POSITIVE_INFINITY)
-      warnOnce("PRECISION_LOST", "JSON input has a number that is too large for a double, so it was read as Infinity");
-    return token;
-  });
-  if (marked === text) return rounded;
-  return JSON.parse(marked, (_, value: unknown) =>
-    isRecord(value) && BIGINT_MARKER in value ? BigInt(value[BIGINT_MARKER] as string) : value,
-  );
+  return mayBeRounded(rounded, 0) && MANY_DIGITS.test(text) ? JSON.parse(text, reviveInteger) : rounded;
 }
 
-/** Most documents have no number beyond 2^53, and are parsed only once. Visiting values is quicker than searching the text. */
+function reviveInteger(_name: string, value: unknown, { source = "" }: { source?: string } = {}): unknown {
+  if (typeof value !== "number" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  if (INTEGER.test(source)) return BigInt(source);
+  if (!Number.isFinite(value))
+    warnOnce("PRECISION_LOST", "JSON input has a number that is too large for a double, so it was read as Infinity");
+  return value;
+}
+
+/** Most documents have no number beyond 2^53, and are parsed only once. A reviver makes parsing several times as slow. */
 function mayBeRounded(value: unknown, depth: number): boolean {
   if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER;
   if (typeof value !== "object" || value === null) return false;

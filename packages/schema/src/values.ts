@@ -39,7 +39,7 @@ export function isValidDate(value: unknown): value is Date {
 
 /** Whether a value is a string that UTF-8 can represent, which means that it has no lone surrogate. */
 export function isUnicode(value: unknown): value is string {
-  return typeof value === "string" && (value as unknown as { isWellFormed(): boolean }).isWellFormed();
+  return typeof value === "string" && value.isWellFormed();
 }
 
 /** Returns the bytes of a Uint8Array or an ArrayBuffer without copying them, and undefined for any other value. */

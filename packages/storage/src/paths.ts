@@ -6,11 +6,11 @@
  * Use these functions in place of those of node:path, which on Windows return backslashes and misread URLs.
  */
 
-import nodePath, { type PlatformPath, posix } from "node:path";
+import nodePath, { posix } from "node:path";
 import { isRemote } from "@volley/engine/lib/files/locations.js";
 
 /** Returns the functions for one platform, so that tests can check those of Windows anywhere. */
-export function pathFunctions(system: PlatformPath) {
+export function pathFunctions(system: typeof posix) {
   const isWindows = system.sep === "\\";
   const rulesOf = (path: string) => (isRemote(path) ? posix : system);
 

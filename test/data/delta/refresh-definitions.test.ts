@@ -16,8 +16,6 @@ const [rows, other] = [path, otherPath].map((each) => session.read.delta<{ id: n
 
 type Rows = F.DataFrame<{ id: number; n: number }>;
 
-const { Temporal } = globalThis as { Temporal?: { PlainDate: { from(text: string): Date } } };
-
 function overViews(third: Rows) {
   for (const [name, view] of Object.entries({ a: rows, b: other, c: third })) view.createOrReplaceTempView(name);
   return session.sql("from a union all from b union all from c");
@@ -35,9 +33,7 @@ const QUERIES: Record<string, (n: number) => F.DataFrame<object>> = {
     return query;
   },
   "a Date": (n) => rows.withColumn("at", () => F.lit(new Date(n))),
-  ...(Temporal && {
-    "a value of Temporal": (n) => rows.withColumn("at", () => F.lit(Temporal.PlainDate.from(`202${n}-01-01`))),
-  }),
+  "a value of Temporal": (n) => rows.withColumn("at", () => F.lit(Temporal.PlainDate.from(`202${n}-01-01`))),
   "the order in a window": (n) =>
     rows.withColumn("at", (c) => F.rowNumber().over(F.Window.orderBy(n ? c.id.desc() : c.id.asc()))),
   "the body of a lambda": (n) => rows.withColumn("all", (c) => F.transform(F.array(c.id), (id) => id.plus(n))),

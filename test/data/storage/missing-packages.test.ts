@@ -27,7 +27,7 @@ it("names the install command of an optional package that is missing", async () 
   const { stdout } = await promisify(execFile)(process.execPath, ["main.mjs"], { cwd: project, env });
   expect(stdout.trim().split("\n")).toEqual([
     "PACKAGE_UNAVAILABLE npm install @aws-sdk/client-s3",
-    "PACKAGE_UNAVAILABLE npm install @google-cloud/storage@7",
+    "PACKAGE_UNAVAILABLE npm install @google-cloud/storage",
     "PACKAGE_UNAVAILABLE npm install @azure/storage-blob",
     "PACKAGE_UNAVAILABLE npm install pg pg-copy-streams",
   ]);

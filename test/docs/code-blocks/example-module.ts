@@ -46,7 +46,7 @@ export function exampleModule(examples: readonly Example[], worldNames: readonly
       `${JSON.stringify(name)}: async (world) => { let { ${worldNames.join(", ")} } = world; {\n${returningLast(text)}\n} },`,
   );
   const source = `export const run = {\n${functions.join("\n")}\n};\n`;
-  return transformSync(source, { loader: "ts", format: "esm", target: "node20" }).code;
+  return transformSync(source, { loader: "ts", format: "esm", target: "node26" }).code;
 }
 
 /**

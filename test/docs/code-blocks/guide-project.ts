@@ -36,7 +36,7 @@ export class GuideProject {
     const files = programs.map(({ name }) => `${name.replaceAll(/[/:]/g, "-")}.mts`);
     for (const [index, { source }] of programs.entries()) this.write(files[index]!, source);
     const compilerOptions = {
-      target: "es2022",
+      target: "esnext",
       module: "nodenext",
       types: ["node"],
       paths: { volley: [join(built, "types/volley/index.d.mts")], "volley/*": [join(built, "types/*/index.d.mts")] },

@@ -2,7 +2,6 @@ import { join } from "node:path";
 import { captureEnvelope } from "@volley/capture/internal/capture.js";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandOfTestFile } from "../../kit/each-seed.ts";
-import { INSTALL_TIMEOUT_MS } from "../../kit/install.js";
 import { chooseSeeds, howToRepeat } from "../../kit/seeds.ts";
 import { captureAll } from "./fixtures/capture-all.js";
 import { cases } from "./fixtures/cases.js";
@@ -15,15 +14,11 @@ const SEEDS = chooseSeeds("1-30");
 describe("a deserialized function returns the same result as the original", () => {
   beforeAll(buildTools);
   for (const runner of RUNNERS) {
-    it(
-      `captured under: ${runner.name}`,
-      async () => {
-        const outcomes = await runCases(runner);
-        expect(outcomes.length).toBeGreaterThanOrEqual(runner.isPlain === true ? 20 : Object.keys(cases).length);
-        expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
-      },
-      runner.nodeVersion === undefined ? 60_000 : INSTALL_TIMEOUT_MS,
-    );
+    it(`captured under: ${runner.name}`, async () => {
+      const outcomes = await runCases(runner);
+      expect(outcomes.length).toBeGreaterThanOrEqual(runner.isPlain === true ? 20 : Object.keys(cases).length);
+      expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
+    }, 60_000);
   }
   it("captured under: vitest", async () => {
     const file = join(out, "vitest.bin");

@@ -7,7 +7,6 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type BuildOptions, build, transformSync } from "esbuild";
 import { build as buildWithVite } from "vite";
-import { installNode } from "../../kit/install.js";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const fixtures = join(here, "fixtures");
@@ -24,8 +23,6 @@ export interface Runner {
   readonly name: string;
   /** The runner uses its own cases, in plain-cases.cjs. */
   readonly isPlain?: boolean;
-  /** The major version of Node that runs the program, if the current one may not support it. */
-  readonly nodeVersion?: number;
   /** Builds the program whose entry is `main.ts` in a directory, and returns Node's arguments. */
   prepare(project: string): Promise<readonly string[]> | readonly string[];
 }
@@ -33,7 +30,7 @@ export interface Runner {
 const bundleOptions = {
   bundle: true,
   platform: "node",
-  target: "node20",
+  target: "node26",
   conditions: ["volley-source"],
   logLevel: "error",
 } satisfies BuildOptions;
@@ -61,8 +58,7 @@ export async function buildTools(): Promise<void> {
 export async function runCases(runner: Runner): Promise<Outcome[]> {
   const args = await runner.prepare(fixtures);
   const file = join(out, `${runner.name.replace(/\W+/g, "-")}.bin`);
-  const node = runner.nodeVersion === undefined ? process.execPath : installNode(runner.nodeVersion);
-  const ran = spawnSync(node, [...args, file, join(out, "capture.mjs")], {
+  const ran = spawnSync(process.execPath, [...args, file, join(out, "capture.mjs")], {
     encoding: "utf8",
     cwd: here,
     env: cleanEnv(),
@@ -177,7 +173,7 @@ async function builtWithVite(project: string, name: string): Promise<readonly st
     logLevel: "error",
     // Vite would bundle a linked package, unlike an installed one.
     ssr: { external: ["volley"] },
-    build: { ssr: "main.ts", target: "node20", outDir: ".", minify: true },
+    build: { ssr: "main.ts", target: "node26", outDir: ".", minify: true },
   });
   return [join(root, "main.js")];
 }
@@ -191,16 +187,18 @@ function copied(project: string, name: string, type: "module" | "commonjs"): str
   return join(path, "main.ts");
 }
 
-/** Node strips types from 22.18 on; enums and the like need its transform, which newer ones no longer have. */
-const TRANSFORM = "--experimental-transform-types";
-
-/** Rewrites imports to use the `.ts` extension, and omits decorators, which are not JavaScript yet. */
+/**
+ * Rewrites imports to use the `.ts` extension, and omits decorators, which are not JavaScript yet. Node refuses enums,
+ * namespaces and parameter properties, so the files that have them are compiled.
+ */
 function erasable(project: string, name: string): string {
   const main = copied(project, name, "module");
   for (const source of sourcesOf(project)) {
     const path = join(dirname(main), source);
     const text = readFileSync(path, "utf8").replace(/from "(\.\/[\w-]+)\.js"/g, 'from "$1.ts"');
-    writeFileSync(path, source === "decorated.ts" ? "export const decoratedCases = {};" : text);
+    const isErasable = !/\benum \w|constructor\(public/.test(text);
+    const code = isErasable ? text : transformSync(text, { loader: "ts", target: "node26" }).code;
+    writeFileSync(path, source === "decorated.ts" ? "export const decoratedCases = {};" : code);
   }
   return main;
 }
@@ -208,20 +206,16 @@ function erasable(project: string, name: string): string {
 export const RUNNERS: readonly Runner[] = [
   { name: "plain CommonJS", isPlain: true, prepare: () => [join(fixtures, "plain-main.cjs")] },
   { name: "worker thread", isPlain: true, prepare: () => [join(fixtures, "worker-main.cjs")] },
-  {
-    name: "type stripping",
-    nodeVersion: 22,
-    prepare: (project) => ["--disable-warning=ExperimentalWarning", TRANSFORM, erasable(project, "stripped")],
-  },
+  { name: "type stripping", prepare: (project) => [erasable(project, "stripped")] },
   {
     name: "plain ES modules",
-    prepare: (project) => transpiled(project, "esm", "module", { target: "node20", format: "esm" }),
+    prepare: (project) => transpiled(project, "esm", "module", { target: "node26", format: "esm" }),
   },
   {
     name: "plain ES modules under --inspect",
     prepare: (project) => [
       "--inspect=0",
-      ...transpiled(project, "esm-inspect", "module", { target: "node20", format: "esm" }),
+      ...transpiled(project, "esm-inspect", "module", { target: "node26", format: "esm" }),
     ],
   },
   {
@@ -229,7 +223,7 @@ export const RUNNERS: readonly Runner[] = [
     prepare: (project) => [
       "--disable-warning=ExperimentalWarning",
       "--frozen-intrinsics",
-      ...transpiled(project, "esm-frozen", "module", { target: "node20", format: "esm" }),
+      ...transpiled(project, "esm-frozen", "module", { target: "node26", format: "esm" }),
     ],
   },
   {

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ROOT } from "../../../scripts/workspace.mjs";
-import { INSTALL_TIMEOUT_MS, installNode } from "../../kit/install.ts";
+import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { installPackages } from "./popular-packages.ts";
 import { cleanEnv, RUNNERS } from "./runners.ts";
 
@@ -38,8 +38,7 @@ beforeAll(() => {
 afterAll(() => rmSync(project, { recursive: true }));
 
 it.each(RUNNERS.filter(({ isPlain }) => isPlain !== true))("$name", { timeout: INSTALL_TIMEOUT_MS }, async (runner) => {
-  const node = runner.nodeVersion === undefined ? process.execPath : installNode(runner.nodeVersion);
-  const { stdout, stderr } = spawnSync(node, await runner.prepare(project), {
+  const { stdout, stderr } = spawnSync(process.execPath, await runner.prepare(project), {
     cwd: project,
     encoding: "utf8",
     env: cleanEnv(),

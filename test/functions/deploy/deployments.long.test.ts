@@ -204,7 +204,7 @@ it("NestJS runs jobs with Prisma, validated classes and Sentry", SLOW, async () 
   expectClearErrors(await get("mistakes"), /vc\.setup/);
   expect(await get("totals")).toBe("[19.99,5.01]");
   expect(await get("report")).toBe('[{"total":"25.00"}]');
-  // Without a setup, Node 20 refuses the job, and Node 26 runs it with a warning. Both must name the remedy.
+  // Without a setup, the job is refused or runs with a warning. Both must name the remedy.
   const withoutSetup = await get("errors");
   expect(withoutSetup).toMatch(/^(works$|CLOSURE_CAPTURE: )/);
   const advice = withoutSetup === "works" ? output.stderr : withoutSetup;

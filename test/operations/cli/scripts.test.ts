@@ -65,10 +65,6 @@ describe("volley run", () => {
 
   it("says how to run decorators", () => expectSyntaxError("@sealed class A {}", /decorators.*tsx/));
 
-  it.runIf(Number.parseInt(process.versions.node, 10) < 24)("says what to do about await using", () =>
-    expectSyntaxError("await using vc: Context = create();", /need Node 24.*vc\.stop\(\).*tsx/),
-  );
-
   it("reports a missing script", async () => {
     expect(await runVolley(["run", "none.ts"])).toMatchObject({
       status: 1,

@@ -17,7 +17,7 @@ const RUN_TIMEOUT_MS = 15 * 60_000;
 const UNKNOWN_ID = 54_321;
 const EXFAT_BYTES = 1 << 30;
 /** Later versions need functions that Wine 8 lacks. */
-const WINDOWS_NODE_MAJOR = 20;
+const WINDOWS_NODE_MAJOR = 26;
 
 const PLATFORMS: Record<string, () => Promise<boolean>> = { native, wine, exfat, "unknown-user": unknownUser };
 

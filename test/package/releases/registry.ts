@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { freePort } from "../../kit/free-port.ts";
-import { installNode, installNpm } from "../../kit/install.ts";
+import { installNpm } from "../../kit/install.ts";
 
 export async function startRegistry(directory: string, packageName: string) {
   const address = `127.0.0.1:${await freePort()}`;
@@ -23,7 +23,7 @@ export async function startRegistry(directory: string, packageName: string) {
   const configFile = join(directory, "verdaccio.yaml");
   writeFileSync(configFile, JSON.stringify(config));
   const program = join(installNpm("verdaccio-6.10", "verdaccio@6.10"), "verdaccio/bin/verdaccio");
-  const server = spawn(installNode(24), [program, "--config", configFile], { stdio: ["ignore", 1, 2, "ipc"] });
+  const server = spawn(process.execPath, [program, "--config", configFile], { stdio: ["ignore", 1, 2, "ipc"] });
   const exited = once(server, "exit");
   // It sends a message once it listens.
   await Promise.race([once(server, "message"), exited]);

@@ -1,6 +1,6 @@
 /**
- * `npm run release rehearse [-- TARBALL] [--node=20,22] [--managers=npm,yarn]`: publishes the tarball to a registry on
- * loopback, and follows its README in an empty project for each version of Node and each package manager. Without a
+ * `npm run release rehearse [-- TARBALL] [--managers=npm,yarn]`: publishes the tarball to a registry on
+ * loopback, and follows its README in an empty project for each package manager. Without a
  * tarball it packs one, with placeholders for what `release.json` leaves unset.
  */
 
@@ -12,12 +12,12 @@ import { delimiter, dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { IDENTITY, installSpecifier } from "../../../scripts/release/identity.mjs";
 import { packTarball } from "../../../scripts/release/tarball.mjs";
-import { INSTALL_TIMEOUT_MS, installNode, installNpm } from "../../kit/install.ts";
+import { INSTALL_TIMEOUT_MS, installNpm } from "../../kit/install.ts";
 import { startRegistry } from "./registry.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { node: { type: "string", default: "20,22,24,26" }, managers: { type: "string", default: "npm,pnpm,yarn" } },
+  options: { managers: { type: "string", default: "npm,pnpm,yarn" } },
 });
 const identity = {
   packageName: IDENTITY.packageName ?? "volley",
@@ -36,12 +36,10 @@ try {
   writeFileSync(join(directory, "npmrc"), `registry=${url}\n//${registry.address}/:_authToken=rehearsal\n`);
   execFileSync("npm", ["publish", tarball, "--registry", url, "--loglevel=warn"], {
     cwd: directory,
-    env: environment(process.execPath),
+    env: environment(),
   });
   console.log(`published ${(statSync(tarball).size / 1e6).toFixed(1)} MB to ${url}`);
-  const outcomes = values.node
-    .split(",")
-    .flatMap((major) => values.managers.split(",").map((manager) => passes(Number(major), manager)));
+  const outcomes = values.managers.split(",").map(passes);
   const passed = outcomes.filter(Boolean).length;
   console.log(`${passed} passed, ${outcomes.length - passed} failed`);
   process.exitCode = passed === outcomes.length ? 0 : 1;
@@ -49,27 +47,26 @@ try {
   await registry.stop();
 }
 
-function passes(major: number, manager: string): boolean {
-  const cwd = join(directory, `${manager}-${major}`);
+function passes(manager: string): boolean {
+  const cwd = join(directory, manager);
   mkdirSync(cwd);
   try {
-    followReadme(cwd, major, manager);
-    console.log(`passed  ${manager} on Node ${major}`);
+    followReadme(cwd, manager);
+    console.log(`passed  ${manager}`);
     return true;
   } catch (error) {
     const { message, stdout = "" } = error as Error & { stdout?: string };
-    console.log(`FAILED  ${manager} on Node ${major}\n${message}\n${stdout}`);
+    console.log(`FAILED  ${manager}\n${message}\n${stdout}`);
     return false;
   } finally {
     rmSync(cwd, { recursive: true });
   }
 }
 
-function followReadme(parent: string, major: number, manager: string): void {
-  const [project, env] = [join(parent, "my-app"), environment(installNode(major))];
+function followReadme(parent: string, manager: string): void {
+  const [project, env] = [join(parent, "my-app"), environment()];
   const run = (script: string, cwd = project) =>
     execFileSync("sh", ["-ec", script], { cwd, env, encoding: "utf8", stdio: "pipe", timeout: INSTALL_TIMEOUT_MS });
-  assert.match(run("node --version", parent), new RegExp(`^v${major}\\.`));
 
   // The README has npm's commands. With the others, a user adds Volley to a project of their own.
   const create = `mkdir my-app; cd my-app; echo '{ "type": "module" }' > package.json
@@ -80,6 +77,7 @@ function followReadme(parent: string, major: number, manager: string): void {
   writeFileSync(join(project, "main.ts"), block("ts", "VolleyContext"));
   const output = run(`${manager} start`);
   assert.ok(output.endsWith(block("text output", "")), `The README's program printed:\n${output}`);
+  assert.ok(run("node main.ts").endsWith(block("text output", "")), "Node does not run the program by itself.");
   run(`${manager} exec tsc`);
   assert.equal(run("ls | grep -c lock").trim(), "1", "Another package manager has written its lock file.");
 }
@@ -93,10 +91,10 @@ function block(language: string, text: string): string {
 }
 
 /** A home of its own hides the maintainer's token and registries, and the cached tarballs of earlier rehearsals. */
-function environment(node: string): NodeJS.ProcessEnv {
+function environment(): NodeJS.ProcessEnv {
   const path = (process.env["PATH"] ?? "").split(delimiter).filter((entry) => !entry.includes("node_modules"));
   return {
-    PATH: [dirname(node), managers, ...path].join(delimiter),
+    PATH: [dirname(process.execPath), managers, ...path].join(delimiter),
     HOME: directory,
     npm_config_userconfig: join(directory, "npmrc"),
     npm_config_globalconfig: join(directory, "no-global-npmrc"),

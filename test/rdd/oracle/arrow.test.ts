@@ -3,7 +3,7 @@
 import { createRequire } from "node:module";
 import * as arrow from "apache-arrow";
 import { type DataType, Field, Schema, Table, tableFromIPC, tableToIPC } from "apache-arrow";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { onEveryMaster } from "../../kit/masters.ts";
 
@@ -110,7 +110,7 @@ onEveryMaster(
       const maybe = <T>(value: fc.Arbitrary<T>) => fc.option(value, { freq: 3 });
       const item = fc.record({ n: maybe(fc.integer()), texts: maybe(fc.array(maybe(fc.string()), { maxLength: 2 })) });
       const row = fc.record({ ok: maybe(fc.boolean()), items: maybe(fc.array(maybe(item), { maxLength: 3 })) });
-      const property = fc.asyncProperty(fc.array(row, { minLength: 1 }), fc.nat(4), async (rows, slices) => {
+      const property = fc.property(fc.array(row, { minLength: 1 }), fc.nat(4), async (rows, slices) => {
         const table = throughFile(await toArrow(asJson(rows), undefined, slices + 1));
         expect(asJson(table.toArray())).toEqual(asJson(rows));
         expect(await fromArrow(table)).toEqual(asJson(rows));

@@ -9,13 +9,7 @@ import { z } from "zod";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { MASTERS, onEveryMaster } from "../../kit/masters.ts";
 
-interface TemporalClass {
-  from(text: string): { toString(): string };
-}
-
-/** Undefined before Node 26. */
-const temporal = Reflect.get(globalThis, "Temporal") as Record<string, TemporalClass> | undefined;
-const from = (type: string, text: string) => temporal![type]!.from(text);
+const from = (type: string, text: string) => Temporal[type].from(text);
 
 /** In ascending order, which is not that of their text. */
 const ASCENDING = {
@@ -127,7 +121,7 @@ onEveryMaster(
       for (const reader of readers) expect(await reader.count()).toBe(4);
     });
 
-    it.runIf(temporal !== undefined)("Temporal values are rows and keys, and sort by their own compare", async () => {
+    it("Temporal values are rows and keys, and sort by their own compare", async () => {
       for (const [type, strings] of Object.entries(ASCENDING)) {
         const pairs = [...strings, ...strings].reverse().map((text): [object, number] => [from(type, text), 1]);
         const counts = context()
@@ -145,7 +139,7 @@ onEveryMaster(
       }
     });
 
-    it.runIf(temporal !== undefined)("an Instant is a timestamp and a PlainDate is a date", async () => {
+    it("an Instant is a timestamp and a PlainDate is a date", async () => {
       const vc = context();
       const at = "2026-01-31T10:00:00.123Z";
       const rows = [{ day: from("PlainDate", "2026-01-31"), at: from("Instant", at) }];
@@ -170,7 +164,7 @@ onEveryMaster(
       await expect(durations.saveAsParquetFile(path("durations"))).rejects.toThrow("total(unit)");
     });
 
-    it.runIf("getOrInsert" in Map.prototype)("the map of collectAsMap finds array keys in getOrInsert", async () => {
+    it("the map of collectAsMap finds array keys in getOrInsert", async () => {
       const map = await context()
         .parallelize<[number[], string]>([[[1, 2], "old"]])
         .collectAsMap();

@@ -1,6 +1,6 @@
 /** An array that is indexed by large ids costs as much as its entries, wherever it goes. A walk by length would time out. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { VolleyContext } from "volley";
 

@@ -8,13 +8,11 @@ import { HashPartitioner, VolleyContext } from "volley";
 import { takePeakMiB } from "../../kit/peak-memory.js";
 
 const BUDGET_MIB = 16;
-/** Node 24 and 26 use more memory themselves. */
-const isNewerNode = Number(process.versions.node.split(".")[0]) >= 24;
 /**
  * Node itself, plus uncollected garbage in the slot's heap and in shared memory, and fragmentation from freed buffers.
  * Up to 175 MiB was measured on a busy machine.
  */
-const OVERHEAD_MIB = (isNewerNode ? 110 : 80) + 140;
+const OVERHEAD_MIB = 110 + 140;
 const ROWS = 250_000;
 const KEYS = 50_000;
 const PARTITIONS = 16;

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
@@ -51,7 +51,7 @@ const expression = fc.oneof(
 );
 
 it("gives Spark's value or fails", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-  const drawn = fc.sample(expression, { seed: 1, numRuns: EXPRESSION_COUNT });
+  const drawn = await fc.sample(expression, { seed: 1, numRuns: EXPRESSION_COUNT });
   const scalars = [...new Set(drawn)].map((text) => `cast(${text} as string)`);
   const path = join(directory, "answers.json");
   askSpark({ zones: [TIME_ZONE], scalars }, path);

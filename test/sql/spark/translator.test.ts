@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "volley";
 import { expr, identifier, SqlSession, sparkExpr, udf, Window } from "volley/sql";
@@ -175,7 +175,7 @@ describe("with random quotes, backslashes and comments", () => {
   const hostile = fc.array(fc.constantFrom(...PIECES), { maxLength: 8 }).map((pieces) => pieces.join(""));
   const template = (parts: string[]) => Object.assign([...parts], { raw: parts });
 
-  it("keeps every value out of the text, and every placeholder out of quotes", () => {
+  it("keeps every value out of the text, and every placeholder out of quotes", async () => {
     const words = [
       ...PIECES.filter((piece) => !piece.includes("\0")),
       "select ",
@@ -210,13 +210,13 @@ describe("with random quotes, backslashes and comments", () => {
       expect(quotedParts(sql).filter((quoted) => quoted.includes("\0"))).toEqual([]);
       expect(sql.replace(/'[^']*'|"[^"]*"/g, " ")).not.toMatch(/--|\/\*|['"`$]/);
     });
-    fc.assert(property, { seed: 1, numRuns: 5000 });
+    await fc.assert(property, { seed: 1, numRuns: 5000 });
     expect(translated).toBeGreaterThan(250);
   });
 
   it("returns values and literals unchanged", { timeout: 60_000 }, async () => {
     const item = fc.record({ value: hostile, literal: hostile, comment: hostile, quote: fc.constantFrom("'", '"') });
-    const property = fc.asyncProperty(fc.array(item, { minLength: 10, maxLength: 10 }), async (items) => {
+    const property = fc.property(fc.array(item, { minLength: 10, maxLength: 10 }), async (items) => {
       const parts = items.map(({ literal, comment, quote }, index) => {
         const escaped = literal.replace(/['"\\]/g, "\\$&").replaceAll("\0", "\\u0000");
         const note = comment.replace(/[\0*\r\n]/g, "");

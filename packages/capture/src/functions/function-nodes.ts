@@ -124,7 +124,7 @@ export class FunctionCapturer {
       return false;
     }
     if (expandUtilFunction(this.#run, node, fn, url)) return true;
-    // `emitter.once` wraps its listener in a function that can be copied. On Node 24 and later, it is a closure over the
+    // `emitter.once` wraps its listener in a function that can be copied. It is a closure over the
     // emitter and the listener. Before that, it is bound to them and uses only globals.
     if (url === "node:events" && Object.hasOwn(fn, "listener")) return false;
     const { free } = analyzeFunction(functionToString.call(fn));

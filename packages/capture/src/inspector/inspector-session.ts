@@ -13,7 +13,7 @@ export function connectedSession(): Session {
     if (code !== "ERR_ACCESS_DENIED" && code !== "ERR_INSPECTOR_NOT_AVAILABLE") throw cause;
     throw new VolleyError(
       "CLOSURE_CAPTURE",
-      `Volley reads captured variables through node:inspector, which this process is not allowed to use (${message}); allow it (--allow-inspector in newer Node versions), or run without Node's permission model`,
+      `Volley reads captured variables through node:inspector, which this process is not allowed to use (${message}); allow it (--allow-inspector), or run without Node's permission model`,
       { cause },
     );
   }

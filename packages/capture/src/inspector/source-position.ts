@@ -1,6 +1,6 @@
 /**
- * Maps runtime positions to positions in the user's original files through the script's source map, which is either
- * inline (tsx, Vitest) or a separate file. Positions without a map are returned unchanged.
+ * Maps runtime positions to positions in the user's original files through the script's source map, which is inline
+ * (tsx), a separate file, or kept by Vitest. Positions without a map are returned unchanged.
  */
 
 import { readFileSync } from "node:fs";
@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { errorCode } from "@volley/storage/local/file-store.js";
 import { isLoadedScript, loadedScripts } from "./loaded-scripts.js";
 import { scriptByUrl, scriptPath, sourceMapLink } from "./scripts.js";
+import { sourceMapFromVitest } from "./vitest-modules.js";
 
 export interface SourcePosition {
   readonly file: string;
@@ -69,7 +70,11 @@ export function isProgramFile(path: string): boolean {
 }
 
 function hasSource(loaded: LoadedMap | undefined, path: string): boolean {
-  return loaded?.map.payload.sources?.some((source) => sourceFile(source, loaded.baseDirectory) === path) === true;
+  return (
+    loaded?.map.payload.sources?.some(
+      (source) => source !== null && sourceFile(source, loaded.baseDirectory) === path,
+    ) === true
+  );
 }
 
 function loadMap(file: string): LoadedMap | undefined {
@@ -77,6 +82,8 @@ function loadMap(file: string): LoadedMap | undefined {
   const baseDirectory = dirname(path);
   const known = findSourceMap(file) ?? findSourceMap(path);
   if (known !== undefined) return { map: known, baseDirectory };
+  const ofVitest = sourceMapFromVitest(file) ?? sourceMapFromVitest(path);
+  if (ofVitest !== undefined) return { map: new SourceMap(ofVitest), baseDirectory };
   const script = scriptByUrl(file) ?? scriptByUrl(path) ?? scriptByUrl(pathToFileURL(path).href);
   const link =
     script === undefined ? sourceMapLink(readText(path) ?? "") : script.sourceMapURL || sourceMapLink(script.source);

@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { connectedSession, postSync } from "../inspector/inspector-session.js";
 import { preservePreciseCoverage } from "../inspector/script-counts.js";
 import { scriptPath } from "../inspector/scripts.js";
+import { filesRunByVitest } from "../inspector/vitest-modules.js";
 
 export const SOURCE_FILE = /\.[cm]?[jt]sx?$/;
 const { cache } = createRequire(import.meta.url);
@@ -50,15 +51,7 @@ export function forEachLiveScript(visit: (script: LiveScript) => void): void {
   }
 }
 
-/** Vitest runs modules itself. It records them in `evaluatedModules` since version 4, and in `moduleCache` before. */
-interface VitestWorker {
-  readonly evaluatedModules?: { readonly fileToModulesMap?: ReadonlyMap<string, unknown> };
-  readonly moduleCache?: ReadonlyMap<string, unknown>;
-}
-
 /** Returns the files that `require` or Vitest has run. V8 discards their scripts if no function of theirs is left. */
 export function requiredFiles(): string[] {
-  const vitest = (globalThis as { __vitest_worker__?: VitestWorker }).__vitest_worker__;
-  const runByVitest = vitest?.evaluatedModules?.fileToModulesMap ?? vitest?.moduleCache;
-  return [...Object.keys(cache), ...(runByVitest?.keys() ?? [])].filter((file) => SOURCE_FILE.test(file));
+  return [...Object.keys(cache), ...filesRunByVitest()].filter((file) => SOURCE_FILE.test(file));
 }

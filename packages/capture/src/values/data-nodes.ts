@@ -267,7 +267,7 @@ function byTag(value: object): Constructed | undefined {
 }
 
 function temporal(value: object, name: string): Constructed | undefined {
-  const prototype = (globalThis as { Temporal?: Record<string, { prototype: object }> }).Temporal?.[name]?.prototype;
+  const prototype: object | undefined = Reflect.get(Temporal, name)?.prototype;
   if (prototype === undefined || Object.getPrototypeOf(value) !== prototype) return undefined;
   // A duration's string form is balanced: 90 minutes would round-trip, but 1500 ms would become 1 s and 500 ms.
   if (name === "Duration")

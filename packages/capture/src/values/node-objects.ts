@@ -42,7 +42,7 @@ function descriptionOf(run: CaptureRun, node: GraphNode, value: object): NodeDes
     return decoderNode(value as unknown as Decoder);
   if (value.constructor !== AsyncLocalStorage || (value as AsyncLocalStorage<unknown>).getStore() !== undefined)
     return undefined;
-  // Newer Node versions export the class through a getter, so scanning the module's exports does not find it.
+  // Node exports the class through a getter, so scanning the module's exports does not find it.
   const ref = { specifier: "node:async_hooks", file: "", path: ["AsyncLocalStorage"] };
   run.addModuleReference(AsyncLocalStorage, ref, node, { kind: "silent" });
   return { kind: NODE.construct, strings: ["Reflect", "construct"], numbers: [2], slots: [AsyncLocalStorage, []] };

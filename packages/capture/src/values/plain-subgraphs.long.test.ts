@@ -1,7 +1,7 @@
 import { openEnvelope } from "@volley/engine/closure/deserialize.js";
 import { captureOptions, captureRoundTrip, deserializeHost } from "@volley/testkit/driver/round-trip.js";
 import { valueDifference } from "@volley/testkit/engine/value-difference.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { captureEnvelope } from "../capture.js";
 
@@ -77,9 +77,9 @@ describe("a plain subgraph deserializes to the same value as individual nodes", 
     dictionary: (values) => Object.fromEntries([...filler(), ...values].map((value, index) => [`key ${index}`, value])),
   };
   for (const [name, make] of Object.entries(containers)) {
-    test(name, () => {
+    test(name, async () => {
       expect(isPlainSubgraph(make(filler()))).toBe(true);
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(data, { minLength: 1, maxLength: 8 }), (values) => sameAsByNodes(make(values))),
         { seed: 11, numRuns: 60 },
       );
@@ -140,9 +140,9 @@ describe("values of all kinds", () => {
 });
 
 describe("identity", () => {
-  test("is preserved for nested values that are also referenced elsewhere, in any order", () => {
+  test("is preserved for nested values that are also referenced elsewhere, in any order", async () => {
     const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 12 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(data, { minLength: 1, maxLength: 6 }), picks, fc.boolean(), (values, chosen, isBlocked) => {
         const rows: unknown[] = [...filler(), ...values];
         const index = new Map(rows.map((row, at) => [at, row]));

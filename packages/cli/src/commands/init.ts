@@ -28,8 +28,8 @@ await vc.stop();
 /** `volley run` only removes types, so this is for editors and for `npx tsc`. */
 const TSCONFIG = {
   compilerOptions: {
-    target: "es2023",
-    lib: builtinLibraries(),
+    target: "esnext",
+    lib: ["esnext"],
     module: "preserve",
     types: ["node"],
     strict: true,
@@ -39,12 +39,6 @@ const TSCONFIG = {
     skipLibCheck: true,
   },
 };
-
-/** The declarations of the built-ins that the running Node has. */
-function builtinLibraries(): string[] {
-  if ("Temporal" in globalThis) return ["esnext"];
-  return "Iterator" in globalThis ? ["es2023", "esnext.iterator"] : ["es2023"];
-}
 
 interface Manifest {
   packageManager?: string;

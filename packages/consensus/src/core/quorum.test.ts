@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { quorumValue } from "./quorum.js";
 
-it("returns the highest value that more than half of each set of voters has reached", () => {
+it("returns the highest value that more than half of each set of voters has reached", async () => {
   const ids = ["0", "1", "2", "3", "4", "5"];
   const values = fc.array(fc.nat(5), { minLength: ids.length, maxLength: ids.length });
   const property = fc.property(
@@ -16,5 +16,5 @@ it("returns the highest value that more than half of each set of voters has reac
       expect(quorumValue({ voters, outgoing }, (id) => all[Number(id)]!)).toBe(expected);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

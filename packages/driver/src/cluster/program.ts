@@ -11,7 +11,7 @@ import { VolleyError } from "@volley/engine/lib/errors.js";
 import { PROGRAM_FORMAT, type Program } from "./boot.js";
 import type { BootOptions } from "./boot-options.js";
 
-const NODE_MIN = "20.19";
+const NODE_MIN = "26.15";
 /** This module runs as part of `dist/index.cjs`, or from its source file in tests. */
 const DIST_CANDIDATES = ["./", "../../../volley/dist/"];
 

@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Queue } from "./queue.js";
 
-it("behaves like an array", () => {
+it("behaves like an array", async () => {
   const command = fc.oneof(
     fc.record({ kind: fc.constant("push" as const), value: fc.integer() }),
     fc.record({ kind: fc.constant("shift" as const) }),
@@ -21,7 +21,7 @@ it("behaves like an array", () => {
       expect(queue.peek()).toBe(array[0]);
     }
   });
-  fc.assert(property, { seed: 11, numRuns: 200 });
+  await fc.assert(property, { seed: 11, numRuns: 200 });
 });
 
 it("trims consumed items", () => {

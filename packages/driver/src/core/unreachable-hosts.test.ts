@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { DriverCore } from "./driver-core.js";
 import type { CoreEvent, StageShape, TaskDescription } from "./events.js";
@@ -81,7 +81,7 @@ function simulate({ hosts, drops, maps, reducers, mapMs }: Scenario) {
   return { outcome, excluded: [...excluded] };
 }
 
-it("finishes a job although one host is cut off from its peers, and excludes only that host", () => {
+it("finishes a job although one host is cut off from its peers, and excludes only that host", async () => {
   const scenarios = fc.record({
     hosts: fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 2, maxLength: 5 }),
     drops: fc.constantFrom(...(["inbound", "outbound", "both"] as const)),
@@ -95,5 +95,5 @@ it("finishes a job although one host is cut off from its peers, and excludes onl
     // Between two hosts, a failure does not show which of them is at fault.
     if (scenario.hosts.length > 2) expect(excluded.filter((host) => host !== "0")).toEqual([]);
   });
-  fc.assert(property, { seed: 1, numRuns: 200 });
+  await fc.assert(property, { seed: 1, numRuns: 200 });
 });

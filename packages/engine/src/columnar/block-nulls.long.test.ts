@@ -1,7 +1,7 @@
 /** Tests that null, undefined and missing values round-trip in blocks whose columns change between batches. */
 
 import { valueDifference } from "@volley/testkit/engine/value-difference.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeRows } from "./block-reader.js";
 import { encodeRows } from "./block-writer.js";
@@ -26,7 +26,7 @@ it("left-only rows followed by right-only rows, as in an outer join", () => {
   expectRoundTrip([...left, ...right], 5);
 });
 
-it("fields that are missing, null or undefined, of any type, in any batch (property)", () => {
+it("fields that are missing, null or undefined, of any type, in any batch (property)", async () => {
   const value = fc.constantFrom(1, -0, 0.5, "text", true, 1n, [1, 2], ["x"], { at: 1 }, { at: undefined }, new Date(0));
   const absent = fc.constantFrom<unknown>(undefined, null, "missing");
   /** Within a batch, each field has one type and one kind of null, so that it is stored as a column. */
@@ -37,7 +37,7 @@ it("fields that are missing, null or undefined, of any type, in any batch (prope
   const tupleOf = (fields: readonly unknown[]) => fields.map((field) => (field === "missing" ? undefined : field));
   const objectOf = (fields: readonly unknown[]) =>
     Object.fromEntries(fields.flatMap((field, at) => (field === "missing" ? [] : [[`f${at}`, field]])));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(batch, { maxLength: 4 }), fc.constantFrom(tupleOf, objectOf), (batches, shape) => {
       const rows = batches.flatMap((fields) =>
         [0, 1, 2, 3].map((row) => shape(fields.map(([one, none, isThere]) => (isThere[row] === true ? one : none)))),

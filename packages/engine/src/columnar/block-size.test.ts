@@ -1,6 +1,6 @@
 /** A block costs what the values of its rows cost, whatever their shape. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeRows } from "./block-reader.js";
 import { encodeRows } from "./block-writer.js";
@@ -32,7 +32,7 @@ const { shape } = fc.letrec((tie) => ({
   ),
 }));
 
-it("sparse, deep and mixed rows take bytes in proportion to their JSON (property)", () => {
+it("sparse, deep and mixed rows take bytes in proportion to their JSON (property)", async () => {
   const wrap = fc.constantFrom<(value: unknown) => unknown>(
     (value) => value,
     (value) => ({ id: 1, value }),
@@ -40,7 +40,7 @@ it("sparse, deep and mixed rows take bytes in proportion to their JSON (property
   );
   const absent = fc.constantFrom(null, undefined);
   const period = fc.constantFrom(2, 3, 5, 50, 1000);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(shape, { minLength: 1, maxLength: 2 }),
       wrap,

@@ -1,6 +1,6 @@
 import { valueDifference } from "@volley/testkit/engine/value-difference.js";
 import { tableFromIPC } from "apache-arrow";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyError } from "../lib/errors.js";
 import { countRows, decodeRows, readBatches } from "./block-reader.js";
@@ -597,8 +597,8 @@ describe("damaged blocks", () => {
     expect(numRejected).toBeGreaterThan(0);
   });
 
-  it("of random bytes are rejected", () => {
-    fc.assert(
+  it("of random bytes are rejected", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         attempt(bytes);
         attempt(Uint8Array.from([...blocks[0]!.subarray(0, 900), ...bytes]));
@@ -651,16 +651,16 @@ describe("blocks of any rows (property)", () => {
     expect(back.length).toBe(rows.length);
     for (const [index, row] of rows.entries()) expect(valueDifference(back[index], row)).toBe(undefined);
   };
-  it("of all kinds", () => {
-    fc.assert(
+  it("of all kinds", async () => {
+    await fc.assert(
       fc.property(fc.array(anything, { maxLength: 12 }), fc.integer({ min: 1, max: 5 }), (rows, batchRows) => {
         check(rows, batchRows);
       }),
       { seed: 20260119, numRuns: 700 },
     );
   });
-  it("of one shape", () => {
-    fc.assert(
+  it("of one shape", async () => {
+    await fc.assert(
       fc.property(sameShape, fc.integer({ min: 1, max: 25 }), (rows, batchRows) => {
         check(rows, batchRows);
       }),
@@ -673,9 +673,9 @@ describe("tuples of numbers", () => {
   const number = fc.oneof(fc.integer({ min: -3, max: 3 }), fc.double(), fc.constantFrom(-0, 2 ** 31, Number.NaN));
   const otherRow = fc.constantFrom<unknown>([1, , 3], [1, 2], [1, "2", 3], [1, undefined, 3], null, "row", [1, [2], 3]);
 
-  it("round-trip, including among other kinds of rows", () => {
+  it("round-trip, including among other kinds of rows", async () => {
     const rows = fc.tuple(fc.array(fc.tuple(number, number, number), { maxLength: 20 }), fc.array(otherRow));
-    fc.assert(
+    await fc.assert(
       fc.property(rows, fc.integer({ min: 1, max: 25 }), ([tuples, otherRows], batchRows) => {
         const all = [...tuples, ...otherRows.slice(0, 2), ...tuples];
         const back = decodeRows(encodeRows(all, classes, { batchRows }), classes);

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BoundedHeap } from "./bounded-heap.js";
 
-test("matches a stable sort followed by a slice", () => {
-  fc.assert(
+test("matches a stable sort followed by a slice", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 5 }), fc.nat())),
       fc.integer({ min: 0, max: 9 }),

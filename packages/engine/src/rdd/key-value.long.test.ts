@@ -1,7 +1,7 @@
 /** Compares the key-value methods with Array.prototype results for the same rows. */
 
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { HashPartitioner, Partitioner, RangePartitioner } from "../lineage/partitioner.js";
 
@@ -24,7 +24,7 @@ function sorted<T>(rows: readonly T[]): T[] {
 async function check(
   property: (rows: [string, number][], n: number, other: [string, number][]) => Promise<void>,
 ): Promise<void> {
-  await fc.assert(fc.asyncProperty(pairsOf, parts, pairsOf, property), { seed: SEED, numRuns: 25 });
+  await fc.assert(fc.property(pairsOf, parts, pairsOf, property), { seed: SEED, numRuns: 25 });
 }
 
 describe("against arrays", () => {

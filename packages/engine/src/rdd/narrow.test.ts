@@ -1,7 +1,7 @@
 /** Narrow operators, sets and files. */
 
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 const lists = fc.array(fc.integer({ min: 0, max: 6 }), { maxLength: 20 });
@@ -11,7 +11,7 @@ const up = (a: number, b: number) => a - b;
 describe("against arrays", () => {
   test("sets", () =>
     fc.assert(
-      fc.asyncProperty(lists, lists, parts, async (left, right, n) => {
+      fc.property(lists, lists, parts, async (left, right, n) => {
         const vc = new LocalContext();
         const a = vc.parallelize(left, n);
         const b = vc.parallelize(right, 2);
@@ -27,7 +27,7 @@ describe("against arrays", () => {
 
   test("windows", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         lists,
         parts,
         fc.integer({ min: 1, max: 5 }),
@@ -43,7 +43,7 @@ describe("against arrays", () => {
 
   test("numbering and zipping", () =>
     fc.assert(
-      fc.asyncProperty(lists, parts, async (rows, n) => {
+      fc.property(lists, parts, async (rows, n) => {
         const rdd = new LocalContext().parallelize(rows, n);
         expect(await rdd.zipWithIndex().collect()).toEqual(rows.map((row, index) => [row, index]));
         expect(await rdd.zip(rdd.map((x) => x * 2)).collect()).toEqual(rows.map((row) => [row, row * 2]));

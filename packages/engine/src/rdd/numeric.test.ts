@@ -1,5 +1,5 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { normalQuantile, studentQuantile } from "../lib/math/quantiles.js";
 import { StatCounter } from "../lineage/stat-counter.js";
@@ -10,7 +10,7 @@ const close = (a: number, b: number) => Math.abs(a - b) <= 1e-9 * Math.max(1, Ma
 describe("statistics", () => {
   test("against the definition, in any number of partitions", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.integer({ min: -1000, max: 1000 }), { minLength: 2, maxLength: 40 }),
         fc.integer({ min: 1, max: 6 }),
         async (rows, n) => {
@@ -71,7 +71,7 @@ describe("statistics", () => {
 describe("histogram", () => {
   test("bucket counts match a naive count", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.integer({ min: 0, max: 20 }), { maxLength: 40 }),
         fc.uniqueArray(fc.integer({ min: 0, max: 20 }), { minLength: 2, maxLength: 6 }),
         async (rows, boundaries) => {

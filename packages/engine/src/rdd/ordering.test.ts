@@ -1,7 +1,7 @@
 /** Sorting and extremes against arrays. */
 
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareValues } from "../lib/keys/ordering.js";
 
@@ -21,7 +21,7 @@ function inOrder<T>(rows: readonly T[], compare: (a: T, b: T) => number): T[] {
 
 test("sortBy, sortByKey, takeOrdered, top, max, min", async () => {
   await fc.assert(
-    fc.asyncProperty(values, fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 8 }), async (rows, n, k) => {
+    fc.property(values, fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 8 }), async (rows, n, k) => {
       const rdd = new LocalContext().parallelize(rows, n);
       const up = inOrder(rows, compareValues);
       const down = inOrder(rows, (a, b) => compareValues(b, a));
@@ -47,7 +47,7 @@ test("sortBy, sortByKey, takeOrdered, top, max, min", async () => {
 
 test("take on a sorted RDD returns its first rows, also when it is called again", async () => {
   await fc.assert(
-    fc.asyncProperty(values, fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 8 }), async (keys, n, k) => {
+    fc.property(values, fc.integer({ min: 1, max: 5 }), fc.integer({ min: 0, max: 8 }), async (keys, n, k) => {
       const rows = keys.map((key, index): [typeof key, number] => [key, index]);
       const context = new LocalContext();
       const pairs = context.parallelize(rows, n);

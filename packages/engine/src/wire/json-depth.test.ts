@@ -10,21 +10,21 @@ function depthOf(value: unknown): number {
 }
 
 describe("the depth of JSON", () => {
-  it("is that of the value", () => {
-    expect(() =>
+  it("is that of the value", async () => {
+    await expect(
       assert(
         property(json({ maxDepth: 8, stringUnit: "binary" }), (text) => jsonDepth(text) === depthOf(JSON.parse(text))),
         { seed: 1, numRuns: 500 },
       ),
-    ).not.toThrow();
+    ).resolves.toBeUndefined();
   });
 
   it("ignores brackets in strings", () => {
     for (const text of ["[[", '"', "\\", '\\"[{', "}}]]\\\\"]) expect(jsonDepth(JSON.stringify({ a: text }))).toBe(1);
   });
 
-  it("is bounded before anything is parsed", () => {
-    expect(() =>
+  it("is bounded before anything is parsed", async () => {
+    await expect(
       assert(
         property(integer({ min: 0, max: 200 }), (depth) => {
           const text = `${"[".repeat(depth)}1${"]".repeat(depth)}`;
@@ -38,7 +38,7 @@ describe("the depth of JSON", () => {
         }),
         { seed: 2 },
       ),
-    ).not.toThrow();
+    ).resolves.toBeUndefined();
   });
 
   it("check terminates on invalid JSON", () => {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { StorageLevel } from "@volley/engine/lineage/storage-level.js";
 import type { BlockChange } from "@volley/engine/wire/messages.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { readBlockFile } from "../io/read-block-file.js";
 import { allocateShared } from "../shared/shared-memory.js";
@@ -148,7 +148,7 @@ describe("BlockManager", () => {
       wait: fc.boolean(),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
         changes = [];
         const path = mkdtempSync(join(directory, "run-"));
         const blocks = manager(10, new DiskStore(path));

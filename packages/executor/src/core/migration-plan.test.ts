@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MigrationPlan, type Push, type PushOutcome } from "./migration-plan.js";
 
@@ -71,12 +71,12 @@ describe("block migration of a decommissioning executor", () => {
   });
 });
 
-it("terminates for any peer responses: each block is moved or rejected by all peers, or all peers are decommissioning", () => {
+it("terminates for any peer responses: each block is moved or rejected by all peers, or all peers are decommissioning", async () => {
   const outcomes = fc.array(fc.constantFrom<PushOutcome>("kept", "full", "leaving", "failed", "gone"), {
     minLength: 1,
     maxLength: 60,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(outcomes, fc.integer({ min: 1, max: 4 }), fc.integer({ min: 0, max: 12 }), (answers, peers, blocks) => {
       const plan = new MigrationPlan();
       plan.updateBlocks(Array.from({ length: blocks }, (_, index) => `rdd_1_${index}`));

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SeqWindow } from "./seq-window.js";
 
-test("reports each number as new exactly once, in any order and with duplicates", () => {
+test("reports each number as new exactly once, in any order and with duplicates", async () => {
   const numbers = fc.array(fc.nat(30), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, (all) => {
       const window = new SeqWindow();
       const seen = new Set<number>();

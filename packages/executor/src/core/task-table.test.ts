@@ -1,5 +1,5 @@
 import { taskSpec } from "@volley/testkit/executor/executor-process.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { TaskTable } from "./task-table.js";
 
@@ -32,11 +32,11 @@ describe("TaskTable", () => {
     expect(() => table.move(2, { kind: "ended" })).toThrow("task 2 is in the table");
   });
 
-  test("stays consistent for any sequence of operations, and is empty at the end", () => {
+  test("stays consistent for any sequence of operations, and is empty at the end", async () => {
     const steps = fc.array(fc.tuple(fc.constantFrom("add", "start", "stop", "end", "giveBack"), fc.nat(9)), {
       maxLength: 80,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (all) => {
         const table = new TaskTable();
         let slotId = 0;

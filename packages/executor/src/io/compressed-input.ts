@@ -44,8 +44,8 @@ export class CompressedInput {
   }
 
   /**
-   * The bytes of the next zstd frame (RFC 8878, section 3.1). Frames are delimited here because, depending on its
-   * version, Node's decoder stops after the first frame and accepts a truncated one without an error.
+   * The bytes of the next zstd frame (RFC 8878, section 3.1). Frames are delimited here because Node's decoder
+   * accepts a file that ends in the first bytes of a further frame.
    */
   async *zstdFrame(): AsyncGenerator<Buffer> {
     const magic = await this.#read(4);

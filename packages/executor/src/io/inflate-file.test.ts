@@ -22,12 +22,11 @@ async function read(codec: string, ...pieces: Uint8Array[]): Promise<string> {
 }
 
 type Compress = (data: string | Buffer) => Buffer;
-const zstd = (zlib as { zstdCompressSync?: Compress }).zstdCompressSync;
 const CODECS: [string, Compress][] = [
   ["gzip", zlib.gzipSync],
   ["deflate", zlib.deflateSync],
+  ["zstd", zlib.zstdCompressSync],
 ];
-if (zstd !== undefined) CODECS.push(["zstd", zstd]);
 const DAMAGED = { code: "FILE_DAMAGED" };
 
 describe.each(CODECS)("%s", (codec, compress) => {

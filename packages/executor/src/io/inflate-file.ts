@@ -14,14 +14,12 @@ import type { ChunkSource } from "./chunk-source.js";
 import { CompressedInput, FormatError } from "./compressed-input.js";
 import { READ_CHUNK_BYTES } from "./read-file.js";
 import type { StoredFile } from "./stored-file.js";
-import { decodeZstdFrame } from "./zstd-frame.js";
 
 type Decoder = Transform & zlib.Zlib;
 
 export class InflatedFile implements ChunkSource {
   readonly #path: string;
   readonly #codec: string;
-  readonly #createDecoder: (() => Decoder) | undefined;
   readonly #chunks = this.#decodeFile();
   readonly #file: StoredFile;
   #decoder: Decoder | undefined;
@@ -33,7 +31,6 @@ export class InflatedFile implements ChunkSource {
     this.#file = file;
     this.#path = path;
     this.#codec = codec;
-    this.#createDecoder = decoderFactory(codec);
   }
 
   async next(): Promise<SlotReplies["nextChunks"]> {
@@ -61,21 +58,11 @@ export class InflatedFile implements ChunkSource {
   async *#decodeFile(): AsyncGenerator<Buffer> {
     const input = new CompressedInput(this.#file.chunks);
     while (await input.hasMore()) {
-      const create = this.#createDecoder;
-      yield* create === undefined
-        ? decodeZstdFrame(this.#counted(input.zstdFrame()))
-        : this.#decodeStream(input, create());
+      yield* this.#decodeStream(input, createDecoder(this.#codec));
       await input.skipPadding();
       // Brotli has neither a signature nor a checksum, so a second stream could not be told from garbage.
       if (this.#codec === "brotli" && (await input.hasMore()))
         throw new FormatError("other data follows the compressed data");
-    }
-  }
-
-  async *#counted(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
-    for await (const chunk of chunks) {
-      this.#storedBytes += chunk.length;
-      yield chunk;
     }
   }
 
@@ -108,12 +95,10 @@ export class InflatedFile implements ChunkSource {
   }
 }
 
-/** Returns undefined for zstd before Node 22.15. */
-function decoderFactory(codec: string): (() => Decoder) | undefined {
+function createDecoder(codec: string): Decoder {
   const options = { chunkSize: READ_CHUNK_BYTES };
-  if (codec === "gzip") return () => zlib.createGunzip(options);
-  if (codec === "deflate") return () => zlib.createInflate(options);
-  if (codec === "brotli") return () => zlib.createBrotliDecompress(options);
-  const zstd = (zlib as { createZstdDecompress?: (options: object) => Decoder }).createZstdDecompress;
-  return zstd && (() => zstd(options));
+  if (codec === "gzip") return zlib.createGunzip(options);
+  if (codec === "deflate") return zlib.createInflate(options);
+  if (codec === "brotli") return zlib.createBrotliDecompress(options);
+  return zlib.createZstdDecompress(options);
 }

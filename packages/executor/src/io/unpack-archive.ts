@@ -25,11 +25,11 @@ const READ_BYTES = 256 << 10;
  */
 export async function unpackArchive(file: string, root: string, replaces: boolean): Promise<void> {
   let refused: string | undefined;
-  const onReadEntry = ({ path, type, linkpath }: ReadEntry) => {
+  const onEntry = ({ path, type, linkpath }: ReadEntry) => {
     const isAllowed = type === "File" || type === "Directory" || (type === "Link" && staysInside(linkpath ?? ""));
     if (!isAllowed || !staysInside(path)) refused ??= path;
   };
-  await list({ file, strict: true, onReadEntry });
+  await list({ file, strict: true, onEntry });
   if (refused !== undefined) throw escapeError(refused);
   await writeEntries(file, root, replaces);
 }
@@ -38,16 +38,7 @@ export async function unpackArchive(file: string, root: string, replaces: boolea
 async function writeEntries(file: string, root: string, replaces: boolean): Promise<void> {
   const directories = new Set<string>();
   const created: string[] = [];
-  const errors: unknown[] = [];
-  // An exception in a listener of the parser would be uncaught.
-  const attempt = (step: () => void) => {
-    try {
-      step();
-    } catch (error) {
-      errors.push(error);
-    }
-  };
-  const write = (entry: ReadEntry) => {
+  const onEntry = async (entry: ReadEntry) => {
     const path = inside(root, entry.path);
     const directory = entry.type === "Directory" ? path : dirname(path);
     if (!directories.has(directory)) createDirectory(root, directory);
@@ -57,18 +48,21 @@ async function writeEntries(file: string, root: string, replaces: boolean): Prom
     else if (!isFree(path)) return;
     if (entry.type === "Link") return linkSync(inside(root, entry.linkpath ?? ""), path);
     const descriptor = openSync(path, "wx", (entry.mode ?? 0o644) & 0o777);
-    entry.on("data", (chunk: Buffer) => attempt(() => writeFileSync(descriptor, chunk)));
-    entry.on("end", () => {
-      attempt(() => entry.mtime && futimesSync(descriptor, entry.mtime, entry.mtime));
-      attempt(() => closeSync(descriptor));
-    });
     created.push(path);
+    try {
+      for await (const chunk of entry.body) writeFileSync(descriptor, chunk);
+      if (entry.mtime) futimesSync(descriptor, entry.mtime, entry.mtime);
+    } finally {
+      closeSync(descriptor);
+    }
   };
-  await list({ file, strict: true, maxReadSize: READ_BYTES, onReadEntry: (entry) => attempt(() => write(entry)) });
-  if (errors.length === 0) return;
-  // A later attempt keeps existing files, so none may be incomplete.
-  for (const path of created) rmSync(path, { force: true });
-  throw errors[0];
+  try {
+    await list({ file, strict: true, maxReadSize: READ_BYTES, onEntry });
+  } catch (error) {
+    // A later attempt keeps existing files, so none may be incomplete.
+    for (const path of created) rmSync(path, { force: true });
+    throw error;
+  }
 }
 
 /** Creates a link between two of the driver's paths, unless something is there already. */

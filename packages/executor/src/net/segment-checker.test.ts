@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { isIndexOf, SegmentChecker } from "./segment-checker.js";
 
@@ -16,8 +16,8 @@ function check(index: ReturnType<typeof indexOf>, bytes: Uint8Array, cut: number
   checker.end();
 }
 
-it("accepts an output in pieces of any size, and detects any wrong, missing or extra byte", () => {
-  fc.assert(
+it("accepts an output in pieces of any size, and detects any wrong, missing or extra byte", async () => {
+  await fc.assert(
     fc.property(segmentsOf, fc.integer({ min: 1, max: 9 }), fc.nat(), (segments, cut, place) => {
       const index = indexOf(segments);
       const bytes = new Uint8Array(Buffer.concat(segments));

@@ -10,9 +10,6 @@ import { assert } from "@volley/engine/lib/assert.js";
 
 type Collector = (options?: { type: "minor" } | { type: "major"; flavor: "last-resort" }) => void;
 
-/** From Node 22 on, V8 keeps the pages that an ordinary GC frees, so the resident memory does not fall. */
-const KEEPS_FREED_PAGES = Number.parseInt(process.versions.node, 10) >= 22;
-
 /** V8 flags are process-wide, so each other thread may reset the flag once, just as this thread needs it. */
 const TRIES_MAX = 10_000;
 
@@ -23,11 +20,10 @@ export function collectYoung(): void {
   getCollector()({ type: "minor" });
 }
 
-/** Runs a full GC in this thread. `releasePages` returns the freed memory to the system, which takes about twice as long. */
+/** Runs a full GC in this thread. V8 keeps the freed pages, unless `releasePages` is set, which takes about twice as long. */
 export function collectFull({ releasePages = false } = {}): void {
-  if (releasePages && KEEPS_FREED_PAGES) return getCollector()({ type: "major", flavor: "last-resort" });
-  // Pass no options: V8 in Node 20 does not recognize "major" and would run a minor GC.
-  getCollector()();
+  if (releasePages) getCollector()({ type: "major", flavor: "last-resort" });
+  else getCollector()();
 }
 
 function getCollector(): Collector {

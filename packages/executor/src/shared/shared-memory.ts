@@ -29,8 +29,8 @@ const IDLE_MS = 1_500;
 const IDLE_COLLECT_BYTES_MIN = 16 << 20;
 /** Size of a buffer that is never written to. V8 still counts it as memory, enough to start a full GC. */
 const PRESSURE_BYTES = 128 << 20;
-/** Node 20 frees the buffer during the GC that it starts. In later versions it must be resizable. */
-const PRESSURE_OPTIONS = process.versions.node.startsWith("20.") ? undefined : { maxByteLength: PRESSURE_BYTES };
+/** Only a resizable buffer is freed by the GC that it starts. */
+const PRESSURE_OPTIONS = { maxByteLength: PRESSURE_BYTES };
 /** How long to wait for an incremental GC, whose steps take a few milliseconds in total. */
 const INCREMENTAL_GC_WAIT_MS = 500;
 

@@ -18,7 +18,6 @@ export function refuseCapturedConnections(refuse: (error: VolleyError) => void):
     this.removeAllListeners().destroy();
     refuse(error);
   }
-  // In Node 20, the diagnostics channel for sockets misses `new Socket().connect()`.
   const { connect } = Socket.prototype;
   Socket.prototype.connect = function (this: Socket, ...args: unknown[]): Socket {
     this.prependOnceListener("connect", check);

@@ -8,24 +8,21 @@ import module from "node:module";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** Node has had the first since 22.8, and the second since 22.10. */
-const node = module as { enableCompileCache?(directory: string): unknown; flushCompileCache?(): void };
-
 const WRITABLE_BY_OTHERS = 0o022;
 
 export function enableCompileCache(): void {
-  if (node.flushCompileCache === undefined || process.env["VOLLEY_CODE_CACHE"] === "off") return;
+  if (process.env["VOLLEY_CODE_CACHE"] === "off") return;
   const user = process.getuid?.();
   const directory = fileURLToPath(new URL(`../.code-cache/packages-${user ?? "user"}`, import.meta.url));
   // Not recursive, because a cluster host removes its copy of the program before its processes exit.
   makeDirectory(dirname(directory), 0o777);
   makeDirectory(directory, 0o700);
-  if (isPrivate(directory, user)) node.enableCompileCache?.(directory);
+  if (isPrivate(directory, user)) module.enableCompileCache(directory);
 }
 
 /** Writes the code of the modules that were compiled since the last call. A thread that is terminated would write none. */
 export function saveCompileCache(): void {
-  node.flushCompileCache?.();
+  module.flushCompileCache();
 }
 
 function makeDirectory(path: string, mode: number): void {

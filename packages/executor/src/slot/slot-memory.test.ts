@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CONTROL_BYTES, MEMORY, MEMORY_BYTES, type SlotRequest } from "../shared/slot-messages.js";
 import { releaseExecutionMemory, SlotMemory } from "./slot-memory.js";
@@ -113,9 +113,9 @@ describe("execution memory", () => {
     expect(host.slot().memory.reserve(100 * KIB)).toBe(true);
   });
 
-  test("stays within the budget and each task's share, and is fully accounted for, for any reserves and releases", () => {
+  test("stays within the budget and each task's share, and is fully accounted for, for any reserves and releases", async () => {
     const step = fc.record({ slot: fc.nat(3), what: fc.constantFrom("reserve", "release", "end"), kib: fc.nat(60) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const host = executor(128);
         const slots = [0, 1, 2, 3].map(() => ({ ...host.slot(), held: 0 }));

@@ -5,19 +5,15 @@
  */
 
 import { existsSync } from "node:fs";
-import module, { createRequire, isBuiltin } from "node:module";
+import { createRequire, isBuiltin, registerHooks } from "node:module";
 import { fileURLToPath } from "node:url";
 
 interface Loader {
   register(): unknown;
 }
 
-const isNative = Boolean((process.features as { typescript?: unknown }).typescript);
-
 /** Resolved relative to the slot's entry after bundling. */
 const OWN_HOOKS = "../typescript-hooks.cjs";
-/** From this major version on, `module.register` prints a deprecation warning. */
-const NODE_WITHOUT_REGISTER = 26;
 
 export class TypeScriptFiles {
   readonly #resolve: (specifier: string, from: string) => string;
@@ -52,8 +48,7 @@ export class TypeScriptFiles {
     const isNeeded = file === undefined ? specifier.startsWith(".") : isTypeScript(file);
     const hooks = new URL(OWN_HOOKS, import.meta.url);
     if (!isNeeded || !existsSync(hooks) || this.#isRegistered(OWN_HOOKS)) return;
-    if (Number.parseInt(process.versions.node, 10) < NODE_WITHOUT_REGISTER) module.register(hooks);
-    else Reflect.get(module, "registerHooks")(createRequire(hooks)(fileURLToPath(hooks)));
+    registerHooks(createRequire(hooks)(fileURLToPath(hooks)));
   }
 
   #isRegistered(name: string): boolean {
@@ -68,7 +63,7 @@ export class TypeScriptFiles {
     const file = this.#fileOf(specifier, from);
     if (file !== undefined && !isTypeScript(file)) return undefined;
     if (tsx !== "") return tsx;
-    return file !== undefined && isNative ? undefined : tsxNear(from);
+    return file !== undefined && process.features.typescript ? undefined : tsxNear(from);
   }
 
   #fileOf(specifier: string, from: string): string | undefined {

@@ -19,7 +19,6 @@ export { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 export { withRetries } from "@volley/engine/lib/retry.js";
 export { warnIfTasksAgree, warnOnce } from "@volley/engine/lib/task-warnings.js";
 export { ISO_DATE, parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
-export { withExactIntegers } from "@volley/engine/lib/text/json-integers.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";

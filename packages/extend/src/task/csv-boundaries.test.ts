@@ -1,5 +1,5 @@
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { alignSplits, scanQuotes } from "./csv-boundaries.js";
 
@@ -28,8 +28,8 @@ function piecesOf(bytes: Buffer, cuts: readonly number[], chunkBytes: number): B
   return aligned.map(({ start, length }) => bytes.subarray(start, start + length));
 }
 
-it("finds the start of every record that csv-parse finds when each byte is a split", () => {
-  fc.assert(
+it("finds the start of every record that csv-parse finds when each byte is a split", async () => {
+  await fc.assert(
     fc.property(file, (bytes) => {
       const cuts = Array.from({ length: bytes.length - 1 }, (_, i) => i + 1);
       const pieces = piecesOf(bytes, cuts, 3).map((piece) => parse(piece, ORACLE));
@@ -39,8 +39,8 @@ it("finds the start of every record that csv-parse finds when each byte is a spl
   );
 });
 
-it("keeps records whole for a cut at any offset", () => {
-  fc.assert(
+it("keeps records whole for a cut at any offset", async () => {
+  await fc.assert(
     fc.property(file, fc.integer({ min: 3, max: 40 }), (bytes, chunkBytes) => {
       const expected = parse(bytes, ORACLE);
       for (let cut = 1; cut < bytes.length; cut++) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { CsvQuotes } from "./csv-quotes.js";
 
@@ -21,7 +21,7 @@ it.each([
   expect(lineEnds(new CsvQuotes({ sep: ",", quote: '"', ...dialect }), Buffer.from(text))).toEqual(expected);
 });
 
-it("reaches the same state whether it skips chunks or reads their lines", () => {
+it("reaches the same state whether it skips chunks or reads their lines", async () => {
   const chunk = fc.string({ unit: fc.constantFrom("a", ",", '"', " ", "\\", "\n", "\r"), maxLength: 12 });
   const dialect = fc.record({
     sep: fc.constantFrom(",", " "),
@@ -38,5 +38,5 @@ it("reaches the same state whether it skips chunks or reads their lines", () => 
       expect(skipping.state).toBe(reading.state);
     }
   });
-  fc.assert(property, { seed: 3, numRuns: 1000 });
+  await fc.assert(property, { seed: 3, numRuns: 1000 });
 });

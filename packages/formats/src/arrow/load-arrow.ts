@@ -1,8 +1,8 @@
 /** Loads `apache-arrow` on first use, so that the other formats do not pay for it. */
 
+import { zstdDecompressSync } from "node:zlib";
 import type * as ApacheArrow from "apache-arrow";
 import type * as FileMetadata from "apache-arrow/ipc/metadata/file";
-import { decompressZstd } from "hyparquet-compressors";
 import { VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
 import { decompressLz4Frame } from "./lz4-frame.js";
@@ -24,7 +24,7 @@ export function loadArrow(): ArrowWithFooter {
   // pyarrow compresses Feather files by default, and apache-arrow comes without codecs.
   const { compressionRegistry: codecs, CompressionType } = loaded;
   // The copy is aligned for typed arrays, which the decoder's result may not be.
-  const decodeZstd = (bytes: Uint8Array) => decompressZstd(bytes).slice();
+  const decodeZstd = (bytes: Uint8Array) => new Uint8Array(zstdDecompressSync(bytes));
   if (!codecs.get(CompressionType.ZSTD)) codecs.set(CompressionType.ZSTD, { decode: decodeZstd });
   if (!codecs.get(CompressionType.LZ4_FRAME)) codecs.set(CompressionType.LZ4_FRAME, { decode: decompressLz4Frame });
   return loaded;

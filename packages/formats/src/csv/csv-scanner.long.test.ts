@@ -1,5 +1,5 @@
 import { parse } from "csv-parse/sync";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { TextWindow } from "../read/text-window.js";
 import { CsvScanner } from "./csv-scanner.js";
@@ -48,8 +48,8 @@ function csvFile(insideQuotes: readonly string[]) {
     .map((text) => Buffer.from(text));
 }
 
-it("agrees with csv-parse on well-formed files, in chunks of any size", () => {
-  fc.assert(
+it("agrees with csv-parse on well-formed files, in chunks of any size", async () => {
+  await fc.assert(
     fc.property(csvFile(["a", ",", '""', "\n", "\r", "😀"]), fc.integer({ min: 1, max: 30 }), (bytes, chunkBytes) => {
       const expected = parse(bytes, { ...ORACLE, relax_quotes: true });
       expect(recordsOf(scannerOf(bytes, 0, bytes.length, chunkBytes))).toEqual(expected);
@@ -58,9 +58,9 @@ it("agrees with csv-parse on well-formed files, in chunks of any size", () => {
   );
 });
 
-it("agrees with csv-parse on random text, and rejects what it rejects", () => {
+it("agrees with csv-parse on random text, and rejects what it rejects", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", ",", '"', '"', "\n", "\r"), maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(text, fc.integer({ min: 1, max: 6 }), (csv, chunkBytes) => {
       const bytes = Buffer.from(csv);
       const actual = outcomeOf(() => recordsOf(scannerOf(bytes, 0, bytes.length, chunkBytes)));
@@ -74,8 +74,8 @@ it("agrees with csv-parse on random text, and rejects what it rejects", () => {
   );
 });
 
-it("reads each line once when a file is split at any offset", () => {
-  fc.assert(
+it("reads each line once when a file is split at any offset", async () => {
+  await fc.assert(
     fc.property(csvFile(["a", ",", '""']), fc.integer({ min: 1, max: 9 }), (bytes, chunkBytes) => {
       const expected = JSON.stringify(parse(bytes, { ...ORACLE, relax_quotes: true }));
       const read = (start: number, end: number) => recordsOf(scannerOf(bytes, start, end, chunkBytes, false));
@@ -87,8 +87,8 @@ it("reads each line once when a file is split at any offset", () => {
   );
 });
 
-it("parses short numbers from bytes exactly as Number does", () => {
-  fc.assert(
+it("parses short numbers from bytes exactly as Number does", async () => {
+  await fc.assert(
     fc.property(fc.stringMatching(/^-?\d{1,7}(\.\d{0,7})?$/), (text) => {
       const scanner = scannerOf(Buffer.from(text), 0, text.length, 64);
       scanner.next();

@@ -1,8 +1,7 @@
 /** Reads Avro's object container files, in which Iceberg stores manifests. See "Object Container Files" in Avro's spec. */
 
-import { crc32, inflateRawSync } from "node:zlib";
+import { crc32, inflateRawSync, zstdDecompressSync } from "node:zlib";
 import { snappyUncompress } from "hyparquet";
-import { decompressZstd } from "hyparquet-compressors";
 import { UNKNOWN_TYPE } from "volley/schema";
 import { avroDecoder } from "../avro/avro.js";
 import { type AvroType, parseAvro } from "../avro/avro-schema.js";
@@ -20,7 +19,7 @@ const LENGTH_BYTES_MAX = 7;
 const DECOMPRESSORS: Readonly<Record<string, (block: Buffer) => Uint8Array>> = {
   null: (block) => block,
   deflate: (block) => inflateRawSync(block, { maxOutputLength: BLOCK_BYTES_MAX }),
-  zstandard: (block) => decompressZstd(block),
+  zstandard: (block) => zstdDecompressSync(block, { maxOutputLength: BLOCK_BYTES_MAX }),
   snappy(block) {
     const length = readVarint({ bytes: block, at: 0 });
     if (length > BLOCK_BYTES_MAX) throw new Error("a block is too large");

@@ -3,10 +3,10 @@
  * Encodings.md in apache/parquet-format. The functions throw an Error for a page that is damaged or too large.
  */
 
-import { brotliDecompressSync, gunzipSync } from "node:zlib";
+import { brotliDecompressSync, gunzipSync, zstdDecompressSync } from "node:zlib";
 import { type CompressionCodec, type SchemaTree, snappyUncompress } from "hyparquet";
 import type { parquetHeader } from "hyparquet/src/column.js";
-import { decompressLz4, decompressLz4Raw, decompressZstd } from "hyparquet-compressors";
+import { decompressLz4, decompressLz4Raw } from "hyparquet-compressors";
 import { type ByteCursor, readVarint } from "../base/varint.js";
 import { PAGE_BYTES_MAX, VALUES_MAX } from "../read/memory-limits.js";
 
@@ -23,7 +23,7 @@ const DECOMPRESSORS: Partial<Record<CompressionCodec, (input: Uint8Array, length
   },
   GZIP: (input, maxOutputLength) => gunzipSync(input, { maxOutputLength }),
   BROTLI: (input, maxOutputLength) => brotliDecompressSync(input, { maxOutputLength }),
-  ZSTD: (input) => decompressZstd(input),
+  ZSTD: (input, maxOutputLength) => zstdDecompressSync(input, { maxOutputLength }),
   LZ4: decompressLz4,
   LZ4_RAW: decompressLz4Raw,
 };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { partitionOfKey } from "volley/extend";
 import { buildEdgePartition, edgesOf, listMirrors, mergeParallelEdges, reverseEdges } from "./edge-partition.js";
@@ -12,9 +12,9 @@ const edgesWith = (id: fc.Arbitrary<VertexId>) =>
   fc.array(fc.record({ srcId: id, dstId: id, attr: fc.integer({ min: 0, max: 99 }) }), { maxLength: 60 });
 const multigraphs = fc.oneof(edgesWith(fc.integer({ min: -5, max: 5 })), edgesWith(fc.constantFrom(..."abcdéf")));
 
-function forEachGraph(check: (edges: AnyEdge[], partitions: ReturnType<typeof partitionEdges>) => void): void {
+function forEachGraph(check: (edges: AnyEdge[], partitions: ReturnType<typeof partitionEdges>) => void) {
   const partitionCounts = fc.integer({ min: 1, max: 7 });
-  fc.assert(
+  return fc.assert(
     fc.property(multigraphs, partitionCounts, (edges, count) => check(edges, partitionEdges(edges, count))),
     { seed: 1 },
   );

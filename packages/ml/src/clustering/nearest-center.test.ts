@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { BlockBuilder } from "../data/block.js";
 import { squaredDistance } from "../math/functions.js";
@@ -6,12 +6,12 @@ import { createRandom } from "../math/random.js";
 import { forEachNearest } from "./nearest-center.js";
 import { nearestBySimd } from "./nearest-center-simd.js";
 
-it("finds exactly the centers and distances of a plain loop", () => {
+it("finds exactly the centers and distances of a plain loop", async () => {
   const coordinate = fc.oneof(fc.integer({ min: -1, max: 1 }), fc.double({ min: -1e6, max: 1e6, noNaN: true }));
   const points = (size: number) =>
     fc.array(fc.array(coordinate, { minLength: size, maxLength: size }), { minLength: 1, maxLength: 11 });
   const rowsAndCenters = fc.integer({ min: 1, max: 7 }).chain((size) => fc.tuple(points(size), points(size)));
-  fc.assert(
+  await fc.assert(
     fc.property(rowsAndCenters, ([rows, centers]) => {
       const builder = new BlockBuilder();
       for (const row of rows) builder.add(row, 0, 1);

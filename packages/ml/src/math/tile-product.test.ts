@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { forEachCandidate, meanOf, multiplyWithoutSimd, packTile, squaredDistanceAt } from "./tile-product.js";
 
@@ -9,8 +9,8 @@ const vectors = (size: number) =>
     .map((rows) => Float64Array.from(rows.flat()));
 const tiles = fc.integer({ min: 1, max: 9 }).chain((size) => fc.tuple(fc.constant(size), vectors(size), vectors(size)));
 
-it("never rules out a pair that is exactly at the limit", () => {
-  fc.assert(
+it("never rules out a pair that is exactly at the limit", async () => {
+  await fc.assert(
     fc.property(tiles, fc.nat(), ([size, left, right], choice) => {
       const origin = meanOf(left, size);
       const a = packTile(left, origin);

@@ -23,7 +23,7 @@ it.each([undefined, "17"])("composes an object on the condition that its generat
   const upload = { path: "gs://test/a b/c+d", uploadId: "id", parts: [""], bytes: 1 };
   const client = gcsClient(async () => ({ endpoint, headers: {} }));
   expect(await client.completeUpload(upload, "gs://test/job", { version })).toBe(false);
-  const bucket = new Storage({ apiEndpoint: endpoint, projectId: "test" }).bucket("test");
+  const bucket = new Storage({ apiEndpoint: endpoint, projectId: "test", apiKey: "test" }).bucket("test");
   await expect(bucket.combine(["job/id.1"], "a b/c+d", { ifGenerationMatch: version ?? 0 })).rejects.toMatchObject({
     code: 412,
   });

@@ -10,8 +10,8 @@
 import { createHash, randomUUID } from "node:crypto";
 import { STATUS_CODES } from "node:http";
 import { buffer } from "node:stream/consumers";
+import zlib from "node:zlib";
 import type { GcsSettings } from "@volley/engine/wire/store-settings.js";
-import { crc32c } from "../checksums/crc32c.js";
 import { fileChanged } from "../file-errors.js";
 import { httpClient } from "../http/http-client.js";
 import {
@@ -24,6 +24,9 @@ import {
 } from "./cloud-client.js";
 import { type CloudUrl, parseCloudUrl } from "./cloud-url.js";
 import { Connection, type ConnectionHooks, type Failure, type ResolveSettings } from "./connection.js";
+
+/** The CRC-32C (Castagnoli) of RFC 3720. @types/node 26.6 does not declare it yet. */
+const { crc32c } = zlib as typeof zlib & { crc32c(bytes: Uint8Array): number };
 
 /** The service's limit on the sources of one request. */
 const COMPOSED_MAX = 32;

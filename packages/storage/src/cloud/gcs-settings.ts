@@ -8,15 +8,12 @@ import { requirePeer } from "../peers/require-peer.js";
 const GCS_PACKAGE = "@google-cloud/storage";
 const EMULATOR_VARIABLE = "STORAGE_EMULATOR_HOST";
 
-function createAuth(projectId: string | undefined): Storage["authClient"] {
-  const sdk = requirePeer<{ Storage: typeof Storage }>(
-    GCS_PACKAGE,
-    "Reading and writing gs:// URLs",
-    `${GCS_PACKAGE}@7`,
-  );
-  const options = projectId === undefined ? {} : { projectId };
-  // Version 9 has moved the client to `storageTransport`.
-  const storage: Storage & { storageTransport?: Pick<Storage, "authClient"> } = new sdk.Storage(options);
+type Auth = Storage["storageTransport"]["authClient"];
+
+function createAuth(projectId: string | undefined): Auth {
+  const sdk = requirePeer<{ Storage: typeof Storage }>(GCS_PACKAGE, "Reading and writing gs:// URLs");
+  const storage = new sdk.Storage(projectId === undefined ? {} : { projectId });
+  // Before version 9, the client is a property of the storage itself.
   return (storage.storageTransport ?? storage).authClient;
 }
 
@@ -27,7 +24,7 @@ export function gcsEndpoint({ endpoint }: GcsOptions = {}): string | undefined {
 
 /** Returns a function that gets an access token from Application Default Credentials. The SDK caches and renews it. */
 export function gcsSettingsResolver({ endpoint, projectId }: GcsOptions = {}): () => Promise<GcsSettings> {
-  let auth: Storage["authClient"] | undefined;
+  let auth: Auth | undefined;
   return async () => {
     auth ??= createAuth(projectId);
     const { env } = process;

@@ -15,7 +15,7 @@ interface SdkRequest {
 }
 
 export const s3ProxyHandler = {
-  async handle(request: SdkRequest, { abortSignal }: { abortSignal?: unknown } = {}) {
+  async handle(request: SdkRequest, { abortSignal }: { abortSignal?: AbortSignal } = {}) {
     const { method, protocol, hostname, port, path, query = {}, body = null } = request;
     // undici does not support this header, and the signature does not cover it.
     const headers = Object.entries(request.headers).filter(([name]) => name.toLowerCase() !== "expect");
@@ -28,7 +28,7 @@ export const s3ProxyHandler = {
       method,
       headers: Object.fromEntries(headers),
       body,
-      signal: abortSignal,
+      signal: abortSignal ?? null,
     });
     return { response: { statusCode: response.statusCode, headers: response.headers, body: response.body } };
   },

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { expandBraces, isGlob, namePattern } from "./glob.js";
 
@@ -35,9 +35,9 @@ describe("namePattern", () => {
     }
   });
 
-  it("agrees with a reference matcher", () => {
+  it("agrees with a reference matcher", async () => {
     const letter = fc.constantFrom("a", "b", "*", "?", "[ab]", "[!a]");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(letter, { maxLength: 6 }), fc.stringMatching(/^[abc]{0,7}$/), (tokens, name) => {
         expect(matches(tokens.join(""), name)).toBe(matchesByDefinition(tokens, name));
       }),
@@ -45,8 +45,8 @@ describe("namePattern", () => {
     );
   });
 
-  it("an escaped name matches only itself", () => {
-    fc.assert(
+  it("an escaped name matches only itself", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", minLength: 1 }), fc.string({ unit: "binary" }), (name, other) => {
         const pattern = namePattern(name.replace(/[\\*?[\]{}]/g, "\\$&"));
         expect(pattern.text).toBe(name);

@@ -1,5 +1,5 @@
 import type { InputFile } from "@volley/engine/runtime/files/stored-files.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { codecOf } from "./codecs.js";
 import { combineFiles, splitFiles } from "./splits.js";
@@ -47,8 +47,8 @@ describe("splitFiles: worked out by hand from FileInputFormat.getSplits", () => 
     expect(splitFiles(files, 10)[0]).toEqual([{ path: "/a.gz", start: 0, length: 60, codec: "gzip", fileLength: 60 }]);
   });
 
-  it("covers each file once, in order", () => {
-    fc.assert(
+  it("covers each file once, in order", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(1000), { maxLength: 8 }), fc.integer({ min: 1, max: 40 }), (sizes, minPartitions) => {
         const files = sized(...sizes);
         const splits = splitFiles(files, minPartitions).map((group) => group[0]);
@@ -90,8 +90,8 @@ describe("combineFiles: worked out by hand from CombineFileInputFormat.createSpl
     expect(combineFiles(sized(...Array<number>(8).fill(40 * MIB)), 2, 4 * MIB).map((g) => g.length)).toEqual([4, 4]);
   });
 
-  it("preserves name order and matches Hadoop's partition count", () => {
-    fc.assert(
+  it("preserves name order and matches Hadoop's partition count", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(6), { maxLength: 12 }), fc.integer({ min: 1, max: 6 }), (sizes, minPartitions) => {
         const files = sized(...sizes);
         const groups = combineFiles(files, minPartitions);

@@ -7,7 +7,7 @@ const ATTEMPTS_MAX = 10_000;
 
 /** Removes a directory with its contents, if it exists. `maxRetries` is that of `rmSync`, for files that are in use. */
 export function removeDirectorySync(path: string, maxRetries = 0): void {
-  // In Node 24 and 26, `rmSync` stops without an error at the first file that another process has just removed.
+  // In Node 26, `rmSync` stops without an error at the first file that another process has just removed.
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     rmSync(path, { recursive: true, force: true, maxRetries });
     if (!existsSync(path)) return;

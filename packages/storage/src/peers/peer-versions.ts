@@ -38,15 +38,14 @@ export function checkPeerVersion(name: string, feature: string, from: string): v
     .find((path) => existsSync(path));
   if (manifest === undefined) return;
   const { version } = JSON.parse(readFileSync(manifest, "utf8")) as { version: string };
-  // The newest major version may need a newer Node, so an update names the oldest.
-  const install = (major: number) => `npm install ${name}@${major}`;
+  const install = `npm install ${name}@${newestMajor}`;
   if (version.localeCompare(oldest, "en", { numeric: true }) < 0)
     throw new VolleyError(
       "PACKAGE_UNAVAILABLE",
-      `${feature} needs ${name} ${oldest} or later, but version ${version} is installed. Update it with: ${install(Number.parseInt(oldest, 10))}`,
+      `${feature} needs ${name} ${oldest} or later, but version ${version} is installed. Update it with: ${install}`,
     );
   checked.add(`${name} ${from}`);
   if (Number.parseInt(version, 10) <= newestMajor) return;
-  const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install(newestMajor)}`;
+  const warning = `${feature} has not been tested with ${name} ${version}. If it fails, run: ${install}`;
   warnInProcess("UNTESTED_VERSION", warning);
 }

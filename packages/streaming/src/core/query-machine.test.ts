@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { BatchCommit, BatchPlan, OperatorState } from "./log-records.js";
 import { type QueryCommand, type QueryEvent, QueryMachine } from "./query-machine.js";
@@ -78,9 +78,9 @@ class World {
   }
 }
 
-it("batches cover the input exactly once, under any crashes and with two competing queries", () => {
+it("batches cover the input exactly once, under any crashes and with two competing queries", async () => {
   const action = fc.constantFrom("add", "crash", "first", "first", "first", "first", "second", "second");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 200, size: "max" }), (actions) => {
       const world = new World();
       const queries = { first: world.start(), second: world.start() };

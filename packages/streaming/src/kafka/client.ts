@@ -29,7 +29,7 @@ const TOPIC_AUTHORIZATION_FAILED = 29;
 const COORDINATOR_TYPES = { group: 0, transaction: 1 };
 
 export function loadKafka(): typeof Kafka {
-  return requirePeer("@platformatic/kafka", "Kafka in volley/streaming", "@platformatic/kafka@1");
+  return requirePeer("@platformatic/kafka", "Kafka in volley/streaming");
 }
 
 export interface Topic {

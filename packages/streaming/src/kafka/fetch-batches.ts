@@ -1,12 +1,11 @@
 /**
- * Kafka's Fetch request for one partition. The client's own parser cannot be used, because it decompresses neither the
- * Snappy framing of Java's producer nor, before Node 22.15, Zstandard. Version 13 of the request needs Kafka 3.1.
+ * Kafka's Fetch request for one partition. The client's own parser cannot be used, because it cannot decompress the
+ * Snappy framing of Java's producer. Version 13 of the request needs Kafka 3.1.
  *
  * @see https://kafka.apache.org/documentation/#recordbatch
  */
 
 import type { Connection, Reader } from "@platformatic/kafka";
-import { decompress as decompressZstd } from "fzstd";
 import { VolleyError } from "volley";
 import { type KafkaClient, loadKafka, READ_COMMITTED } from "./client.js";
 import { committedBatches } from "./committed-batches.js";
@@ -201,7 +200,6 @@ class RecordReader {
 function decompress(codecId: number, bytes: Buffer): Buffer {
   const codec = CODECS[codecId];
   if (codec === undefined) throw new VolleyError("KAFKA_FAILED", `a batch of records has the unknown codec ${codecId}`);
-  if (codec === "zstd") return Buffer.from(decompressZstd(bytes));
   const { decompressSync } = loadKafka().compressionsAlgorithms[codec];
   if (codec !== "snappy" || !bytes.subarray(0, XERIAL_MAGIC.length).equals(XERIAL_MAGIC)) return decompressSync(bytes);
   // Java's producer writes blocks that each start with their length. Other producers write one block without a header.

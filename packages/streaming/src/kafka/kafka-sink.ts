@@ -8,7 +8,7 @@ import { type AttachableSink, DESTINATION, type Sink } from "../sinks/sink.js";
 import { writeGoodRows } from "../sinks/write-good-rows.js";
 import { reportBatch } from "../sinks/written-batches.js";
 import type { BadStreamRecord } from "../sources/bad-records.js";
-import { closeClient, createClient, KafkaClient, loadKafka } from "./client.js";
+import { closeClient, createClient, KafkaClient } from "./client.js";
 import { CONNECTION_OPTIONS, type KafkaConnectionOptions, parseCluster } from "./connection-options.js";
 import { type RetryContext, retrying } from "./failures.js";
 import { checkMessages, toDeadLetter } from "./messages.js";
@@ -25,7 +25,7 @@ export interface KafkaSinkOptions<
   readonly topic: string;
   /** The prefix of the producers' transactional ids. It must be unique to the query, and the same after a restart. */
   readonly transactionalId: string;
-  /** How batches of records are compressed. The default is "none", and "zstd" needs Node 22.15. */
+  /** How batches of records are compressed. The default is "none". */
   readonly compression?: "none" | "gzip" | "snappy" | "lz4" | "zstd" | undefined;
   /** How to encode keys. By default, they must be strings or bytes. */
   readonly key?: K;
@@ -75,8 +75,6 @@ export function kafkaSink<
   requireText(topic, "kafkaSink: topic");
   requireText(transactionalId, "kafkaSink: transactionalId");
   requireOneOf(compression, "kafkaSink: compression", ["none", "gzip", "snappy", "lz4", "zstd"]);
-  if (compression === "zstd" && !loadKafka().compressionsAlgorithms.zstd.available)
-    throw invalidArgument('kafkaSink: the compression "zstd" needs Node 22.15 or later. Use "lz4" or "gzip"');
   const formats = {
     key: parseFormat(options.key, "kafkaSink: key", "sink"),
     value: parseFormat(options.value, "kafkaSink: value", "sink"),

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { limitOffsets, rangesBetween } from "./offset-ranges.js";
 
-it("a batch takes as many offsets as the limit allows, and none beyond a partition's end", () => {
+it("a batch takes as many offsets as the limit allows, and none beyond a partition's end", async () => {
   const partitions = fc.array(fc.tuple(fc.nat(50), fc.nat(1000)), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(partitions, fc.integer({ min: 1, max: 3000 }), (pairs, limit) => {
       const start = { topic: pairs.map(([offset]) => offset) };
       const latest = { topic: pairs.map(([offset, backlog]) => offset + backlog) };

@@ -39,7 +39,7 @@ export async function buildScripted(): Promise<{ directory: string; entry: strin
     format: "cjs",
     define: { "import.meta": "entryMeta" },
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["volley-source"],
     mainFields: ["module", "main"],
     external: ["*.wasm"],

@@ -7,6 +7,7 @@
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
+import type { EventEmitter } from "node:events";
 import { Socket } from "node:net";
 import { writeIgnoringErrors, writeStderr } from "@volley/driver/observe/write-stderr.js";
 import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
@@ -110,19 +111,20 @@ export class ExecutorProcess {
         : startNode([entry, applicationDir], size, options);
     this.#child.unref();
     this.#child.channel?.unref();
+    const events: EventEmitter = this.#child;
     this.ended = new Promise((resolve) => {
       const end = (death: ExecutorExit) => {
         this.killGroup();
         this.#ended(death);
         resolve();
       };
-      this.#child.once("exit", (code, signal) => end(executorDeath(code, signal, this.#localDir)));
+      events.once("exit", (code, signal) => end(executorDeath(code, signal, this.#localDir)));
       // There is no "exit" event if the process could not be spawned.
-      this.#child.once("error", (error) => {
+      events.once("error", (error) => {
         if (this.#child.pid === undefined) end({ detail: error.message, isOutOfMemory: false });
       });
     });
-    this.#child.on("message", (message) => this.#onMessage(message));
+    events.on("message", (message) => this.#onMessage(message));
   }
 
   get pid(): number | undefined {

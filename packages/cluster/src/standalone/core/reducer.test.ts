@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { keyOf, reconcile } from "./orders.js";
 import { pendingReason } from "./placement.js";
@@ -98,7 +98,7 @@ describe("the master's reducer", () => {
     }),
   );
 
-  it("never overcommits workers that follow its orders, and is pure and idempotent", () => {
+  it("never overcommits workers that follow its orders, and is pure and idempotent", async () => {
     const property = fc.property(fc.array(command, { minLength: 10, maxLength: 40 }), (commands) => {
       let state = initialState();
       const running = new Map<string, ExecutorKey & { workerId: string; cores: number; memoryMiB: number }>();
@@ -128,6 +128,6 @@ describe("the master's reducer", () => {
         }
       }
     });
-    fc.assert(property, { seed: 7, numRuns: 100 });
+    await fc.assert(property, { seed: 7, numRuns: 100 });
   });
 });

@@ -9,7 +9,7 @@ import {
   removeApplicationDirectory,
 } from "@volley/storage/local/application-directory.js";
 // The default entry is a bundle, which would hide its dependencies from our license list.
-import { create } from "tar/raw";
+import { create, createSync } from "tar/raw";
 
 /** Packing synchronously takes half the CPU time. This much data blocks the driver for about 0.2 s. */
 const SYNCHRONOUS_BYTES_MAX = 8 << 20;
@@ -39,7 +39,7 @@ export class Archives {
     const names = files.map((file) => `.${file}`);
     const options = { file: path, cwd: "/", gzip: { level: 1 }, portable: true, follow: true, strict: true };
     const bytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
-    if (bytes <= SYNCHRONOUS_BYTES_MAX) create({ ...options, sync: true }, names);
+    if (bytes <= SYNCHRONOUS_BYTES_MAX) createSync(options, names);
     else await create(options, names);
     for await (const chunk of createReadStream(path)) hash.update(chunk as Buffer);
     const digest = hash.digest("hex");

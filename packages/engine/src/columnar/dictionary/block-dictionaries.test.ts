@@ -1,6 +1,6 @@
 import { valueDifference } from "@volley/testkit/engine/value-difference.js";
 import { tableFromIPC } from "apache-arrow";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { countRows, decodeRows, readBatches } from "../block-reader.js";
 import { BlockWriter } from "../block-writer.js";
@@ -72,8 +72,8 @@ function expectColumn(batch: BatchView, path: readonly (number | string)[], rows
   expect(coded.strings.stringsOf(coded.codes)).toEqual(rows);
 }
 
-it("rows of every kind round-trip, by row and by column, and apache-arrow can read them", () => {
-  fc.assert(
+it("rows of every kind round-trip, by row and by column, and apache-arrow can read them", async () => {
+  await fc.assert(
     fc.property(fc.array(row, { minLength: 60, maxLength: 900 }), fc.integer({ min: 60, max: 300 }), (rows, size) => {
       const block = encode(rows, size);
       expectRows(block, rows);
@@ -101,7 +101,7 @@ it("rows of every kind round-trip, by row and by column, and apache-arrow can re
   );
 });
 
-it("strings added as raw file bytes are dictionary-encoded too", () => {
+it("strings added as raw file bytes are dictionary-encoded too", async () => {
   const bytes = Buffer.from(`${STRINGS.join("")}    `);
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const ends = STRINGS.map((_, i) => Buffer.byteLength(STRINGS.slice(0, i + 1).join("")));
@@ -109,7 +109,7 @@ it("strings added as raw file bytes are dictionary-encoded too", () => {
     { weight: 500, arbitrary: fc.nat(STRINGS.length - 1) },
     { weight: 1, arbitrary: fc.constant(-1) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(index, { minLength: 60, maxLength: 2_000 }), (indices) => {
       const writer = new BlockWriter(classes, { batchRows: 300, hasDictionaries: true });
       const records = writer.records({ a: "text", b: "value" });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { areBelow } from "./index-scans.js";
 
@@ -6,9 +6,9 @@ const KINDS = [Uint8Array, Uint16Array, Uint32Array] as const;
 /** Values near the points where a lane's highest bit changes or the lane overflows. */
 const EDGES = [0, 1, 2, 127, 128, 129, 254, 255, 256, 32_767, 32_768, 32_769, 65_534, 65_535, 65_536, 2 ** 32 - 1];
 
-it("agrees with a simple loop for indices of every width", () => {
+it("agrees with a simple loop for indices of every width", async () => {
   const code = fc.oneof(fc.constantFrom(...EDGES), fc.nat(300));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...KINDS), fc.array(code, { maxLength: 20 }), code, (kind, values, count) => {
       const codes = kind.from(values);
       expect(areBelow(codes, count)).toBe([...codes].every((value) => value < count));

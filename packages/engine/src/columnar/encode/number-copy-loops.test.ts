@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { NumberGathers, SHARED_NUMBERS_MAX } from "./number-copy-loops.js";
 
@@ -15,9 +15,9 @@ describe.each([
     return gathers;
   }
 
-  it("concatenate list items and skip nulls", () => {
+  it("concatenate list items and skip nulls", async () => {
     const gathers = used();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.option(fc.array(number, { maxLength: 13 }))), number, (lists, last) => {
         const rows = [...lists, [last]];
         const items = rows.flatMap((row) => row ?? []);
@@ -27,9 +27,9 @@ describe.each([
     );
   });
 
-  it("create a column for each tuple position", () => {
+  it("create a column for each tuple position", async () => {
     const gathers = used();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(number, number, number), { minLength: 1 }), (rows) => {
         const columns = gathers.tuples(rows, rows.length, 3)?.map((column) => [...column]);
         expect(columns).toEqual([0, 1, 2].map((place) => rows.map((row) => row[place])));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { decodeRows } from "../block-reader.js";
 import { BlockWriter, encodeRows } from "../block-writer.js";
@@ -33,9 +33,9 @@ const SHAPES = {
   },
 } as const;
 
-it("rows written field by field decode like materialized rows, in order among other rows", () => {
+it("rows written field by field decode like materialized rows, in order among other rows", async () => {
   const runs = fc.array(fc.tuple(row, fc.integer({ min: 1, max: 6 })), { maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(runs, fc.constantFrom(undefined, 1, 3, 7), (list, batchRows) => {
       const rows = list.flatMap(([each, times]) => Array.from({ length: times }, () => each));
       const writer = new BlockWriter(classes, { batchRows });

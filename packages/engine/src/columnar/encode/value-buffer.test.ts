@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ValueBuffer } from "./value-buffer.js";
 
-it("buffered values are returned unchanged, batch after batch", () => {
+it("buffered values are returned unchanged, batch after batch", async () => {
   const number = fc.oneof(fc.integer(), fc.double(), fc.constantFrom(-0, Number.NaN, 2 ** 31));
   const any = fc.oneof(number, fc.constantFrom("1", null, undefined, 1n, true));
   const batch = fc.oneof(
     ...[fc.integer(), number, any].map((one) => fc.array<unknown>(one, { maxLength: 40, size: "max" })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(batch), (batches) => {
       const buffer = new ValueBuffer();
       for (const values of batches) {

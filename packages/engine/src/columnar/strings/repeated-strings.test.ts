@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { findRepeatedStrings } from "./repeated-strings.js";
 import { decodeStrings } from "./utf8-decode.js";
@@ -23,8 +23,8 @@ function columnOf(strings: readonly string[], before = 0) {
 
 const column = fc.array(fc.constantFrom(...STRINGS), { minLength: 64, maxLength: 400 });
 
-it("distinguishes a small set of strings at any byte alignment", () => {
-  fc.assert(
+it("distinguishes a small set of strings at any byte alignment", async () => {
+  await fc.assert(
     fc.property(column, fc.integer({ min: 0, max: 9 }), (strings, before) => {
       const { bytes, offsets, count } = columnOf(strings, before);
       const { codes, firstRows: firsts } = findRepeatedStrings(bytes, offsets, count) ?? { codes: [], firstRows: [] };

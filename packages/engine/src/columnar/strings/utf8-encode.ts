@@ -40,10 +40,6 @@ export function encodeStrings(values: readonly unknown[], count: number): Encode
   return new StringsEncoder(units).encode(values, count);
 }
 
-function isWellFormed(text: string): boolean {
-  return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
-}
-
 class StringsEncoder {
   #buffer: NodeBuffer;
   #unitsLeft: number;
@@ -95,7 +91,7 @@ class StringsEncoder {
 
   /** Rewrites a chunk that may have been truncated. Returns false if it has a lone surrogate. */
   #rewriteNonAscii(text: string, start: number): boolean {
-    if (!isWellFormed(text)) return false;
+    if (!text.isWellFormed()) return false;
     if (start + text.length * 3 <= this.#buffer.length) return true;
     this.#reserve(start, text.length);
     this.#buffer.utf8Write(text, start, this.#buffer.length - start);
@@ -188,7 +184,7 @@ class StringsEncoder {
   #long(text: string, length: number, start: number): number {
     const written = this.#buffer.utf8Write(text, start, this.#buffer.length - start);
     if (written === length) return start + written; // each unit took one byte: all ASCII
-    if (!isWellFormed(text)) return -1;
+    if (!text.isWellFormed()) return -1;
     this.#reserve(start, length);
     return start + this.#buffer.utf8Write(text, start, this.#buffer.length - start);
   }

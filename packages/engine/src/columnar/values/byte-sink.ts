@@ -1,7 +1,7 @@
 /** A growing byte buffer for the tagged value encoding and for closure envelopes. `ByteSource` reads it. */
 
 const STRING_LOOP_MAX = 24;
-/** The largest Buffer of Node 20. */
+/** Doubling stops here, because lengths in blocks have 32 bits. */
 const BUFFER_BYTES_MAX = 2 ** 32;
 const LATIN1_ONLY = /^[\0-\xff]*$/;
 

@@ -1,5 +1,5 @@
 import { valueDifference } from "@volley/testkit/engine/value-difference.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ClassRegistry } from "../types.js";
 import { decodeValue, encodeValue } from "./value-codec.js";
@@ -212,7 +212,7 @@ describe("value codec", () => {
     expect(roundTrip(1)).toBe(1);
   });
 
-  it("round-trips any value (property)", () => {
+  it("round-trips any value (property)", async () => {
     const anything = fc.anything({
       withDate: true,
       withBigInt: true,
@@ -225,7 +225,7 @@ describe("value codec", () => {
       withObjectString: true,
       maxDepth: 4,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anything, (value) => {
         expect(valueDifference(roundTrip(value), value)).toBe(undefined);
       }),

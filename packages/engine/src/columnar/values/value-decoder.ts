@@ -27,7 +27,7 @@ import {
   type OpenContainer,
   type PendingPrivateFields,
 } from "./value-frames.js";
-import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES, VIEW_FLOAT16 } from "./value-tags.js";
+import { ERROR_CLASSES, EXTRA_PROTOTYPE, TAG, VIEW_BUFFER, VIEW_CLASSES } from "./value-tags.js";
 
 const NO_BASE = {};
 const addToSet = Set.prototype.add;
@@ -367,8 +367,6 @@ export class ValueDecoder {
     const bytes = this.#source.copy(length);
     if (index === VIEW_BUFFER) return Buffer.from(bytes.buffer);
     const view = VIEW_CLASSES[index];
-    if (view === undefined && index === VIEW_FLOAT16)
-      throw new VolleyError("BLOCK_CORRUPT", "a row holds a Float16Array, which needs Node 24 or later");
     if (view === undefined) throw corrupt(`unknown view class ${index}`);
     return new view(bytes.buffer);
   }

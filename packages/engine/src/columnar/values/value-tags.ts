@@ -8,7 +8,7 @@
  * freely.
  */
 
-import { FLOAT16_ARRAY, TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
+import { TYPED_ARRAYS } from "../../lib/values/typed-arrays.js";
 export const TAG = {
   UNDEFINED: 0,
   NULL: 1,
@@ -79,9 +79,8 @@ export const EXTRA_PROTOTYPE = { base: 0, null: 1, firstClass: 2 } as const;
 type ViewClass = { new (buffer: ArrayBuffer): ArrayBufferView; readonly name: string };
 
 /** A class is encoded as its index in this list. The gap is the code of Buffer, which is distinct from Uint8Array. */
-export const VIEW_CLASSES: readonly (ViewClass | undefined)[] = [...TYPED_ARRAYS, DataView, undefined, FLOAT16_ARRAY];
+export const VIEW_CLASSES: readonly (ViewClass | undefined)[] = [...TYPED_ARRAYS, DataView, undefined, Float16Array];
 export const VIEW_BUFFER = VIEW_CLASSES.indexOf(undefined);
-export const VIEW_FLOAT16 = VIEW_BUFFER + 1;
 
 export const ERROR_CLASSES: readonly ErrorConstructor[] = [
   Error,

@@ -1,5 +1,5 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { RDD } from "../../rdd/rdd.js";
 
@@ -51,7 +51,7 @@ describe("words", () => {
   ])("are those of %s", async (split) => {
     const distinctWords = (bytes: Uint8Array) => textFile(bytes).flatMap(split).distinct(1);
     expect(await distinctWords(Buffer.from("a")).explain()).toContain("t.files.words(");
-    const property = fc.asyncProperty(file, async (bytes) => {
+    const property = fc.property(file, async (bytes) => {
       const expected = new Map<string, number>();
       for (const word of linesOf(bytes).flatMap(split)) expected.set(word, (expected.get(word) ?? 0) + 1);
       expect([...(await textFile(bytes).flatMap(split).countByValue())]).toEqual([...expected]);
@@ -103,7 +103,7 @@ describe("fields", () => {
         .map(parse as never)
         .explain(),
     ).toContain("t.files.fields(");
-    const property = fc.asyncProperty(file, async (bytes) => {
+    const property = fc.property(file, async (bytes) => {
       expect(
         await textFile(bytes)
           .map(parse as never)

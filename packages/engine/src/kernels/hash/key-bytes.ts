@@ -27,10 +27,6 @@ interface NodeBuffer extends Uint8Array {
   latin1Slice(start: number, end: number): string;
 }
 
-function isWellFormed(text: string): boolean {
-  return (text as unknown as { isWellFormed(): boolean }).isWellFormed();
-}
-
 /** String kinds: pure ASCII, non-ASCII, or containing lone surrogates. */
 const ASCII = 0;
 const WIDE = 1;
@@ -258,7 +254,7 @@ export class KeyBytes {
   #beyondAscii(text: string, units: number, start: number): number {
     this.reserve(units * 3);
     this.#kind = WIDE;
-    if (units > LOOP_UNITS_MAX && isWellFormed(text)) return start + this.#bytes.utf8Write(text, start, units * 3);
+    if (units > LOOP_UNITS_MAX && text.isWellFormed()) return start + this.#bytes.utf8Write(text, start, units * 3);
     const end = encodeWtf8(text, this.#bytes, start);
     if (end >= 0) return end;
     this.#kind = ILL_FORMED;

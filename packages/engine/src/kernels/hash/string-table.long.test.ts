@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { PADDING_BYTES, StringViews } from "../../columnar/strings/string-views.js";
 import { encodeStrings } from "../../columnar/strings/utf8-encode.js";
@@ -34,9 +34,9 @@ const keysOf = (table: StringTable): string[] => Array.from({ length: table.size
 const UNITS = ["a", "b", "\0", "\x7f", "\x80", "é", "ÿ", "Ā", "漢", "\ud83d\ude00"];
 
 describe("StringTable", () => {
-  it("assigns the same group ids as a Map to strings of any length", () => {
+  it("assigns the same group ids as a Map to strings of any length", async () => {
     const unit = fc.constantFrom(...UNITS, "\ud800", "\udc00");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit, maxLength: 16 }), { maxLength: 300 }), (keys) => {
         const table = new StringTable();
         const slots = new Map<string, number>();
@@ -58,8 +58,8 @@ describe("StringTable", () => {
     fc.string({ unit: fc.constantFrom("z", "é"), minLength: 47, maxLength: 51 }),
   );
 
-  it("assigns the same group ids to a string column as to individual strings", () => {
-    fc.assert(
+  it("assigns the same group ids to a string column as to individual strings", async () => {
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 100 }), fc.array(text, { maxLength: 100 }), (first, second) => {
         const atOnce = new StringTable();
         const oneByOne = new StringTable();
@@ -72,8 +72,8 @@ describe("StringTable", () => {
     );
   });
 
-  it("assigns the same group ids to UTF-8 views of a file as to individual strings", () => {
-    fc.assert(
+  it("assigns the same group ids to UTF-8 views of a file as to individual strings", async () => {
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 100 }), fc.array(text, { maxLength: 100 }), (first, second) => {
         const table = new StringTable();
         const oneByOne = new StringTable();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
@@ -324,7 +324,7 @@ describe("key tables", () => {
     }
   });
 
-  it("behave like a KeyMap (property)", () => {
+  it("behave like a KeyMap (property)", async () => {
     const key = fc.oneof(
       fc.integer({ min: -3, max: 3 }),
       fc.double(),
@@ -339,7 +339,7 @@ describe("key tables", () => {
     const tuples = fc
       .integer({ min: 1, max: 5 })
       .chain((width) => fc.array(fc.array(item, { minLength: width, maxLength: width }), { maxLength: 60 }));
-    fc.assert(
+    await fc.assert(
       fc.property(tuples, fc.array(key, { maxLength: 2 }), (keys, others) => {
         expectGroupIds(
           new KeyIndex(),
@@ -348,7 +348,7 @@ describe("key tables", () => {
       }),
       { seed: 20260122, numRuns: 300 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(key, { maxLength: 60 }), (keys) => {
         expectGroupIds(
           new KeyIndex(),
@@ -436,14 +436,14 @@ describe("sortIndices", () => {
     expect(() => sortIndices([() => 1, () => 2])).toThrow(expect.objectContaining({ code: "UNSUPPORTED_KEY" }));
   });
 
-  it("agrees with a stable sort (property)", () => {
+  it("agrees with a stable sort (property)", async () => {
     const key = fc.oneof(
       fc.array(fc.double(), { minLength: 0, maxLength: 700 }),
       fc.array(fc.string({ unit: "binary-ascii", maxLength: 12 }), { maxLength: 700 }),
       fc.array(fc.string({ unit: "grapheme", maxLength: 3 }), { minLength: 250, maxLength: 700 }),
       fc.array(fc.oneof(fc.integer(), fc.string({ maxLength: 2 })), { maxLength: 300 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(key, (keys) => {
         expectSorted(keys);
       }),

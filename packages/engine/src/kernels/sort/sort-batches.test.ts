@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
@@ -278,7 +278,7 @@ describe("pairs in batches", () => {
     ).toBeUndefined();
   });
 
-  it("agree with a stable sort (property)", () => {
+  it("agree with a stable sort (property)", async () => {
     const key = fc.oneof(
       fc.constantFrom(fc.double(), fc.integer({ min: -9, max: 9 })),
       fc.constantFrom(fc.string({ unit: "binary", maxLength: 12 }), fc.string({ unit: "grapheme", maxLength: 3 })),
@@ -289,7 +289,7 @@ describe("pairs in batches", () => {
         maxLength: 3,
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(blocks, (lists) => {
         const isWellFormed = lists.flat().every(([one]) => typeof one !== "string" || !/\p{Surrogate}/u.test(one));
         fc.pre(isWellFormed);

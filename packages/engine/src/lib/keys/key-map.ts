@@ -88,6 +88,16 @@ export class KeyMap<K, V> extends Map<K, V> {
     return super.set(isComposite(key) ? compositesOf(this).keep(key) : key, value);
   }
 
+  /** Map's own method does not call `get` and `set`, and so would compare keys by identity. */
+  override getOrInsert(key: K, value: V): V {
+    return this.getOrInsertComputed(key, () => value);
+  }
+
+  override getOrInsertComputed(key: K, compute: (key: K) => V): V {
+    if (!this.has(key)) this.set(key, compute(key));
+    return this.get(key) as V;
+  }
+
   /** Removes the key with an equal value, and returns whether there was one. */
   override delete(key: K): boolean {
     if (!isComposite(key)) return super.delete(key);
@@ -101,22 +111,6 @@ export class KeyMap<K, V> extends Map<K, V> {
     mapToComposites.delete(this);
     super.clear();
   }
-}
-
-/** Where Map has these methods, they do not call `get` and `set`, and so would compare keys by identity. */
-const INSERTING_METHODS = {
-  getOrInsert<K, V>(this: Map<K, V>, key: K, value: V): V {
-    if (!this.has(key)) this.set(key, value);
-    return this.get(key) as V;
-  },
-  getOrInsertComputed<K, V>(this: Map<K, V>, key: K, compute: (key: K) => V): V {
-    if (!this.has(key)) this.set(key, compute(key));
-    return this.get(key) as V;
-  },
-};
-for (const [name, value] of Object.entries(INSERTING_METHODS)) {
-  if (name in Map.prototype)
-    Object.defineProperty(KeyMap.prototype, name, { value, writable: true, configurable: true });
 }
 
 function tooManyKeys(): VolleyError {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { VolleyError } from "../errors.js";
 import { hashAscii, hashDouble, hashInt32, hashKey } from "./hash.js";
@@ -153,7 +153,7 @@ describe("keys", () => {
     }
   });
 
-  it("have consistent hash, equality and order (property)", () => {
+  it("have consistent hash, equality and order (property)", async () => {
     const law = fc.property(anyKey, anyKey, anyKey, (a, b, c) => {
       let equal: boolean;
       try {
@@ -173,7 +173,7 @@ describe("keys", () => {
         compareValues(sorted[0], sorted[2]) <= 0
       );
     });
-    expect(fc.check(law, { seed: SEED, numRuns: 3000 }).failed).toBe(false);
+    await expect(fc.assert(law, { seed: SEED, numRuns: 3000 })).resolves.toBeUndefined();
   });
 
   it("have hashes that never change", () => {

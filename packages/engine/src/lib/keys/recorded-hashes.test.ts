@@ -7,8 +7,6 @@ import { expect, it } from "vitest";
 import { TEMPORAL_TYPES } from "../values/temporal.js";
 import { hashKey } from "./hash.js";
 
-const { Temporal } = globalThis as { Temporal?: Record<string, { from(text: string): object }> };
-
 function withEntries(length: number, entries: object): unknown[] {
   return Object.assign(new Array(length), entries);
 }
@@ -78,6 +76,6 @@ it("every type of Temporal has a recorded hash", () => {
   expect(TEMPORAL_HASHES.map(([type]) => type)).toEqual(TEMPORAL_TYPES);
 });
 
-it.runIf(Temporal !== undefined).each(TEMPORAL_HASHES)("a Temporal.%s has its recorded hash", (type, text, hash) => {
-  expect(hashKey(Temporal?.[type]?.from(text))).toBe(hash);
+it.each(TEMPORAL_HASHES)("a Temporal.%s has its recorded hash", (type, text, hash) => {
+  expect(hashKey(Reflect.get(Temporal, type).from(text))).toBe(hash);
 });

@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseIsoDate } from "./iso-date.js";
 
-it("agrees with Date for any date and zone", () => {
+it("agrees with Date for any date and zone", async () => {
   const dates = fc.oneof(
     fc.date({ noInvalidDate: true }),
     fc.date({ noInvalidDate: true, min: new Date(-7e13), max: new Date(7e12) }),
   );
   const zones = fc.constantFrom("Z", "+05:30", "-11:45", "+00:00");
-  fc.assert(
+  await fc.assert(
     fc.property(dates, zones, (date, zone) => {
       const text = date.toISOString().replace("Z", zone);
       expect(parseIsoDate(text)?.getTime() ?? Number.NaN).toBe(Date.parse(text));

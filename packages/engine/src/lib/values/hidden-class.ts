@@ -12,7 +12,7 @@ import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { isMainThread } from "node:worker_threads";
 
-/** The V8 of Node 26. Before raising it, add the newer Node to test/package/node-versions.long.test.ts. */
+/** The V8 of Node 26. Before raising it, run own-properties.test.ts on the newer Node. */
 const NEWEST_TESTED_V8 = 14;
 /** Another thread may reset the flag just when this thread needs it. */
 const COMPILE_ATTEMPTS = 10;
@@ -43,7 +43,7 @@ export function useHiddenClassesInApplication(): void {
 
 /** Whether the hidden class of `value` describes its properties. Objects in dictionary mode share a hidden class. */
 export function hasDescriptiveHiddenClass(value: object): boolean {
-  // On Node 24 these intrinsics abort the process if they are given a proxy.
+  // These intrinsics may abort the process if they are given a proxy.
   return !types.isProxy(value) && callIntrinsics(value, undefined);
 }
 

@@ -1,6 +1,4 @@
-/** Identifies, compares and converts the values of `Temporal`, which Node has from version 26. */
-
-import { VolleyError } from "../errors.js";
+/** Identifies, compares and converts the values of `Temporal`. */
 
 /** The order is part of the block format, and is also how keys of different types are sorted. */
 export const TEMPORAL_TYPES = [
@@ -27,12 +25,13 @@ interface TemporalClass {
   compare?(a: object, b: object, options?: { readonly relativeTo: string }): number;
 }
 
-const global = globalThis as { Temporal?: Readonly<Record<TemporalType, TemporalClass>> };
+/** The global is read at each use, because a program may replace it with a polyfill, and fake timers replace it too. */
+function classOf(type: TemporalType): TemporalClass {
+  return Temporal[type] as unknown as TemporalClass;
+}
 
 /** Returns the name of a value's class in `Temporal`, or undefined for any other object and for instances of subclasses. */
 export function temporalTypeOf(value: object): TemporalType | undefined {
-  const { Temporal } = global;
-  if (Temporal === undefined) return undefined;
   const prototype: unknown = Object.getPrototypeOf(value);
   return TEMPORAL_TYPES.find((type) => Temporal[type].prototype === prototype);
 }
@@ -46,18 +45,13 @@ export function temporalText(value: object, type: TemporalType): string {
   return String(value);
 }
 
-/** The inverse of `temporalText`. Throws BLOCK_CORRUPT if this Node has no `Temporal`. */
+/** The inverse of `temporalText`. */
 export function temporalFrom(type: TemporalType, text: string): object {
   const Class = classOf(type);
   if (type === "Duration") return new Class(...text.split(" ").map(Number));
   if (type !== "ZonedDateTime") return Class.from(text);
   const [nanoseconds = "", timeZone, calendar] = text.split(" ");
   return new Class(BigInt(nanoseconds), timeZone, calendar);
-}
-
-function classOf(type: TemporalType): TemporalClass {
-  if (global.Temporal !== undefined) return global.Temporal[type];
-  throw new VolleyError("BLOCK_CORRUPT", `a row holds a Temporal.${type}, which needs Node 26 or later`);
 }
 
 /** Months and years have no fixed length, so durations are compared as if they began on this day. */

@@ -12,6 +12,3 @@ export const TYPED_ARRAYS = [
   BigInt64Array,
   BigUint64Array,
 ] as const;
-
-/** Undefined before Node 24. */
-export const FLOAT16_ARRAY = (globalThis as { Float16Array?: Float32ArrayConstructor }).Float16Array;

@@ -1,5 +1,5 @@
 import { LocalStore, localTaskIo } from "@volley/testkit/engine/local-task-io.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { readBatches } from "../../columnar/block-reader.js";
 import { encodeRows } from "../../columnar/block-writer.js";
@@ -21,8 +21,8 @@ function columnOf(kind: string, values: readonly number[]): ArrayLike<unknown> {
   return kind === "doubles" ? Float64Array.from(values, (value) => value / 2) : values.map((value) => ({ value }));
 }
 
-it("groups values by group id, in order, for any column type", () => {
-  fc.assert(
+it("groups values by group id, in order, for any column type", async () => {
+  await fc.assert(
     fc.property(batches, (all) => {
       const grouped = new GroupedValues();
       const expected: unknown[][] = Array.from({ length: 10 }, () => []);

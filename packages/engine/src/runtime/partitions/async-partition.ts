@@ -13,8 +13,6 @@ export interface AsyncPartitionOptions {
   readonly ignoresResult: boolean;
 }
 
-const ITERATOR_PROTOTYPE = Object.getPrototypeOf(Object.getPrototypeOf([][Symbol.iterator]())) as object;
-
 /** Calls `f` with the rows of one partition and yields the rows of its result. */
 export async function* mapPartitionAsync(
   input: Rows,
@@ -30,7 +28,7 @@ export async function* mapPartitionAsync(
   };
   // There is no `return` method, so the function can leave one loop and read the remaining rows in another.
   const asyncRows = { next: async () => next(), [Symbol.asyncIterator]: () => asyncRows };
-  const rows = Object.assign(Object.create(ITERATOR_PROTOTYPE), { next, [Symbol.asyncIterator]: () => asyncRows });
+  const rows = Object.assign(Object.create(Iterator.prototype), { next, [Symbol.asyncIterator]: () => asyncRows });
   try {
     const result = await f(rows, TaskContext.get());
     if (ignoresResult) return;

@@ -53,5 +53,5 @@ export class ChunkedRows implements IterableIterator<unknown> {
   }
 }
 
-// Inherit the iterator helpers (`map`, `take`, ...) as a generator does, in Node versions that have them.
-Object.setPrototypeOf(ChunkedRows.prototype, Object.getPrototypeOf(Object.getPrototypeOf([].values())));
+// Inherit the iterator helpers (`map`, `take`, ...) as a generator does.
+Object.setPrototypeOf(ChunkedRows.prototype, Iterator.prototype);

@@ -1,6 +1,6 @@
 import { crc32 as zlibCrc32 } from "node:zlib";
 import { LocalStore, localTaskIo } from "@volley/testkit/engine/local-task-io.js";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeRows } from "../../columnar/block-reader.js";
 import type { MapOutput } from "../shuffle/map-output.js";
@@ -137,7 +137,7 @@ describe("a map output", () => {
     expect(written(io(MIB), 2, [[0, "a", 1]]).partitions).toBeUndefined();
   });
 
-  test("puts every row in its segment, for any rows and any memory limit", () => {
+  test("puts every row in its segment, for any rows and any memory limit", async () => {
     const value = fc.oneof(
       fc.integer(),
       fc.string(),
@@ -146,7 +146,7 @@ describe("a map output", () => {
       fc.array(fc.nat()),
     );
     const row = fc.tuple(fc.nat(4), fc.oneof(fc.nat(), fc.string()), value);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { maxLength: 60 }), fc.integer({ min: 1, max: 40 }), (rows, times) => {
         const pad = "p".repeat(4000);
         function* many(): Generator<[number, unknown, unknown]> {
@@ -217,7 +217,7 @@ describe("a map output with many partitions", () => {
     }
   });
 
-  test("returns rows of any type", () => {
+  test("returns rows of any type", async () => {
     const leaves: fc.Arbitrary<unknown>[] = [
       ...[fc.integer(), fc.double(), fc.boolean(), fc.string({ unit: "binary" }), fc.date(), fc.bigInt(-9n, 9n)],
       ...[fc.uint8Array(), fc.float32Array(), fc.int16Array({ minLength: 3, maxLength: 3 }), fc.constant(null)],
@@ -233,7 +233,7 @@ describe("a map output with many partitions", () => {
       .tuple(fc.constantFrom(...leaves), fc.array(fc.constantFrom(...wrappers), { maxLength: 3 }))
       .map(([leaf, around]) => around.reduce((inner, wrap) => wrap(inner), leaf))
       .chain((value) => fc.array(fc.tuple(fc.nat(3), value), { maxLength: 20 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(mapTask, { maxLength: 2 }), (tasks) => {
         const twice = tasks.flatMap((rows) => [rows, rows]);
         const outputs = twice.map((rows) => {

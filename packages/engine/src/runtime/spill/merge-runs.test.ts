@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { PairsBatch } from "../../columnar/pairs-batch.js";
 import { keysOf, valuesOf } from "../../kernels/hash/pair-columns.js";
@@ -24,9 +24,9 @@ it.each<[string, fc.Arbitrary<unknown>]>([
   ["numbers", fc.constantFrom(-1, -0, 0, 0.5, 3, Number.POSITIVE_INFINITY, Number.NaN)],
   ["strings", fc.string({ unit: fc.constantFrom("a", "é", "\uffff", "😀"), maxLength: 3 })],
   ["tuples", fc.tuple(fc.nat(3), fc.nat(3))],
-])("merging runs of %s matches a stable sort of all rows", (_, key) => {
+])("merging runs of %s matches a stable sort of all rows", async (_, key) => {
   const keysOfRuns = fc.array(fc.array(key, { maxLength: 500, size: "max" }));
-  fc.assert(
+  await fc.assert(
     fc.property(keysOfRuns, fc.integer({ min: 1, max: 300 }), (keys, rows) => {
       const runs = keys.map((ofRun, run) => ofRun.map((one, i): Pair => [one, `${run}/${i}`]).sort(byKey));
       const merged = [

@@ -83,8 +83,6 @@ export function replaceMathRandom(): () => void {
     Math.random = previous;
     generator = undefined;
     activeRow = undefined;
-    // Before Node 24, it slows every promise of the thread down.
-    rowOfCall.disable();
   };
 }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { readDelimitedText, type TextFormat } from "./delimited-text.js";
@@ -32,28 +32,31 @@ const ENCODINGS: [name: string, characters: string[], encode: (text: string) => 
   ["shift_jis", ["ポ"], byTable({ ポ: [0x83, 0x7c] })],
 ];
 
-it.each(ENCODINGS)("%s: any splits and chunks return the lines of String.split", (encoding, characters, encode) => {
-  const character = fc.constantFrom("a", "|", "\n", "\r", ...characters);
-  const separator = fc.oneof(
-    fc.constantFrom(undefined, "||", "\n\n", "a|a", "\r\n"),
-    fc.string({ unit: character, minLength: 1, maxLength: 3 }),
-  );
-  const inputs = fc.record({
-    lineSep: separator,
-    pieces: fc.array(fc.option(character, { freq: 4 }), { maxLength: 40, size: "max" }),
-    cuts: fc.oneof(fc.array(fc.nat(80)), fc.constant(Array.from({ length: 80 }, (_, index) => index))),
-    chunkBytes: fc.constantFrom(1, 2, 3, 7, 1000),
-  });
-  fc.assert(
-    fc.property(inputs, ({ lineSep, pieces, cuts, chunkBytes }) => {
-      const text = pieces.map((piece) => piece ?? lineSep ?? "\r\n").join("");
-      const expected = text.split(lineSep ?? /\r\n|\n|\r/);
-      if (expected.at(-1) === "") expected.pop();
-      expect(read(encode(text), { encoding, lineSep }, [...cuts], chunkBytes).flat()).toEqual(expected);
-    }),
-    { seed: 1, numRuns: 500 },
-  );
-});
+it.each(ENCODINGS)(
+  "%s: any splits and chunks return the lines of String.split",
+  async (encoding, characters, encode) => {
+    const character = fc.constantFrom("a", "|", "\n", "\r", ...characters);
+    const separator = fc.oneof(
+      fc.constantFrom(undefined, "||", "\n\n", "a|a", "\r\n"),
+      fc.string({ unit: character, minLength: 1, maxLength: 3 }),
+    );
+    const inputs = fc.record({
+      lineSep: separator,
+      pieces: fc.array(fc.option(character, { freq: 4 }), { maxLength: 40, size: "max" }),
+      cuts: fc.oneof(fc.array(fc.nat(80)), fc.constant(Array.from({ length: 80 }, (_, index) => index))),
+      chunkBytes: fc.constantFrom(1, 2, 3, 7, 1000),
+    });
+    await fc.assert(
+      fc.property(inputs, ({ lineSep, pieces, cuts, chunkBytes }) => {
+        const text = pieces.map((piece) => piece ?? lineSep ?? "\r\n").join("");
+        const expected = text.split(lineSep ?? /\r\n|\n|\r/);
+        if (expected.at(-1) === "") expected.pop();
+        expect(read(encode(text), { encoding, lineSep }, [...cuts], chunkBytes).flat()).toEqual(expected);
+      }),
+      { seed: 1, numRuns: 500 },
+    );
+  },
+);
 
 it("spreads the lines over the splits", () => {
   const bytes = Buffer.from("aa||bb||cc||dd", "utf16le");

@@ -1,7 +1,6 @@
 /** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/guide/files.md lists the conversions. */
 
 import { VolleyError } from "../../lib/errors.js";
-import { withExactIntegers } from "../../lib/text/json-integers.js";
 import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 
@@ -16,14 +15,9 @@ export function formatRow(row: unknown): string {
   if (typeof row === "object" && isDate(row)) return Number.isNaN(row.getTime()) ? String(row) : row.toISOString();
   if (typeof row === "object" && temporalTypeOf(row) !== undefined) return String(row);
   try {
-    return withExactIntegers((placeholderOf) => {
-      const json: string | undefined = JSON.stringify(row, function (this: object, key, value) {
-        const replaced = replacer.call(this, key, value);
-        return typeof replaced === "bigint" ? placeholderOf(replaced) : replaced;
-      });
-      if (json === undefined) throw new TypeError("its toJSON method returns undefined");
-      return json;
-    });
+    const json: string | undefined = JSON.stringify(row, replacer);
+    if (json === undefined) throw new TypeError("its toJSON method returns undefined");
+    return json;
   } catch (cause) {
     // Also reached by circular rows, rows nested deeper than the stack, and `toJSON` methods that throw.
     const why = cause instanceof Error ? cause.message.split("\n")[0]! : String(cause);
@@ -42,6 +36,8 @@ function replacer(this: object, key: string, value: unknown): unknown {
   switch (typeof value) {
     case "number":
       return Number.isFinite(value) ? value : String(value);
+    case "bigint":
+      return JSON.rawJSON(String(value));
     case "function":
     case "symbol":
       throw unsupported(key, `is a ${typeof value}`);

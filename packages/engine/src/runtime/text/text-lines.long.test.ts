@@ -1,5 +1,5 @@
 import { isUtf8 } from "node:buffer";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import type { TaskMetrics } from "../task/task-metrics.js";
@@ -103,8 +103,8 @@ const readings = fc.record({
 });
 
 describe("any text, cut into any splits, read in any chunks", () => {
-  it("yields the same lines as the whole file", () => {
-    fc.assert(
+  it("yields the same lines as the whole file", async () => {
+    await fc.assert(
       fc.property(fileContents, readings, (text, reading) => {
         expect(lines(utf8(text), reading)).toEqual(oracle(text).map(({ line }) => line));
       }),
@@ -112,8 +112,8 @@ describe("any text, cut into any splits, read in any chunks", () => {
     );
   });
 
-  it("yields the byte offset of each line", () => {
-    fc.assert(
+  it("yields the byte offset of each line", async () => {
+    await fc.assert(
       fc.property(fileContents, readings, (text, { chunks, cuts }) => {
         const bytes = utf8(text);
         expect([
@@ -124,8 +124,8 @@ describe("any text, cut into any splits, read in any chunks", () => {
     );
   });
 
-  it("each split owns the lines that start after its first byte, up to and including the first byte past its end", () => {
-    fc.assert(
+  it("each split owns the lines that start after its first byte, up to and including the first byte past its end", async () => {
+    await fc.assert(
       fc.property(fileContents, readings, (text, reading) => {
         const bytes = utf8(text);
         const expected = splitsOf(bytes.byteLength, reading.cuts).map(({ start, length }) =>
