@@ -116,7 +116,7 @@ export const COMMANDS = {
   },
   stress: {
     all: command(
-      "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. `-- --quick` uses a tenth of the seeds, as a release does. For any generated suite, `SEEDS=7` or `SEEDS=1-300` selects the seeds. A missing server or tool is a failure.",
+      "Runs every suite that needs no checkout of another project, continues after a failure, and prints one line per suite. For any generated suite, `SEEDS=7` or `SEEDS=1-300` selects the seeds. A missing server or tool is a failure.",
       "node scripts/stress-all.mjs",
     ),
     limits: command(
@@ -251,7 +251,7 @@ export const COMMANDS = {
       "run test/package/releases/rehearse.ts",
     ),
     verify: command(
-      "runs CI, the long tests, a tenth of each generated suite and the rehearsal on one commit, and continues where it was interrupted",
+      "runs the README's commands, CI, the long tests, the limits and the rehearsal on the last commit",
       "node scripts/release/verify.mjs",
     ),
     audit: command("known vulnerabilities of the bundled packages", "node scripts/release/audit.mjs"),

@@ -1,16 +1,16 @@
 /**
- * `npm run stress all [-- --quick] [suite ...]`: runs the stress suites one after another, continues after a failure, and
+ * `npm run stress all [-- suite ...]`: runs the stress suites one after another, continues after a failure, and
  * prints one line per suite. `--shards-of-night=N` prints the jobs of the nightly workflow as JSON instead.
  */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { nightlyShards, quickVariables, STRESS_SUITES } from "./stress-plan.mjs";
+import { nightlyShards, STRESS_SUITES } from "./stress-plan.mjs";
 import { ROOT } from "./workspace.mjs";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { quick: { type: "boolean" }, "shards-of-night": { type: "string" } },
+  options: { "shards-of-night": { type: "string" } },
 });
 const night = values["shards-of-night"];
 
@@ -25,10 +25,9 @@ else {
 
 function runSuite(name) {
   console.log(`== npm run stress ${name}`);
-  const env = { ...process.env, ...(values.quick ? quickVariables(name) : {}) };
   const startedAt = performance.now();
   const args = [join(ROOT, "scripts/run-tool.mjs"), "stress", name];
-  const { status, signal } = spawnSync(process.execPath, args, { stdio: "inherit", env });
+  const { status, signal } = spawnSync(process.execPath, args, { stdio: "inherit" });
   if (signal === "SIGINT") process.exit(130);
   return { name, hasPassed: status === 0, seconds: (performance.now() - startedAt) / 1000 };
 }

@@ -1,4 +1,4 @@
-/** Which stress suites run together, and with which seeds: a tenth for a release, and all of them in shards each night. */
+/** Which stress suites run together, and how the nightly workflow divides their seeds. */
 import { COMMANDS } from "./commands.mjs";
 
 /** These suites take a checkout of another project as an argument. */
@@ -7,18 +7,6 @@ const NEED_A_CHECKOUT = ["consensus-tables", "file-corpus", "graphalytics", "ice
 export const STRESS_SUITES = Object.keys(COMMANDS.stress).filter(
   (name) => name !== "all" && !NEED_A_CHECKOUT.includes(name),
 );
-
-/**
- * Returns the environment variables that reduce a suite to about a tenth.
- *
- * @returns {Record<string, string>}
- */
-export function quickVariables(name) {
-  const { numSeeds, env } = COMMANDS.stress[name];
-  if (numSeeds !== undefined) return { SEEDS: `1-${Math.ceil(numSeeds / 10)}` };
-  if (env.STREAMING_BATCHES !== undefined) return { STREAMING_BATCHES: String(env.STREAMING_BATCHES / 10) };
-  return {};
-}
 
 /** Returns the jobs of one night. Different nights, which are numbered from 0, have no seed in common. */
 export function nightlyShards(night) {

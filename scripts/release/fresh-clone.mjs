@@ -10,23 +10,17 @@ const TIME_ZONE = "America/St_Johns";
 /** The user and the group `nobody`. */
 const UNPRIVILEGED_ID = 65534;
 
-/** Returns the program and the version of a Node that with-node.mjs knows by this name. */
-export function findNode(name) {
-  const args = ["scripts/with-node.mjs", name, "node", "-p", "JSON.stringify([process.execPath, process.version])"];
-  const [path, version] = JSON.parse(execFileSync(process.execPath, args, { cwd: ROOT, encoding: "utf8" }));
-  return { path, version };
-}
-
 /** The clone's path has a space, and its time zone is not UTC. Root becomes another user, unless the command needs root. */
-export function runInFreshClone(command, nodePath, needsRoot) {
+export function runInFreshClone(command, commit, needsRoot) {
   const home = mkdtempSync(join(tmpdir(), "volley-clone-"));
   try {
     // Some tests run programs as another user, who may not be able to read the caller's home directory.
     chmodSync(home, 0o755);
     mkdirSync(join(home, "bin"));
-    copyFileSync(nodePath, join(home, "bin/node"));
+    copyFileSync(process.execPath, join(home, "bin/node"));
     const cwd = join(home, "fresh clone");
     execFileSync("git", ["-c", "advice.detachedHead=false", "clone", "--quiet", "--no-hardlinks", ROOT, cwd]);
+    execFileSync("git", ["checkout", "--quiet", commit], { cwd });
     const env = { ...process.env, PATH: [join(home, "bin"), process.env.PATH].join(delimiter), TZ: TIME_ZONE };
     if (needsRoot || process.getuid?.() !== 0) return spawnSync("sh", ["-c", command], { cwd, env, stdio: "inherit" });
     execFileSync("chown", ["-hR", `${UNPRIVILEGED_ID}:${UNPRIVILEGED_ID}`, home]);

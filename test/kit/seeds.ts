@@ -1,6 +1,6 @@
 /**
  * Chooses the seeds of every generated test. The environment variable `SEEDS`, such as `7` or `1-300`, replaces the few
- * seeds that a test runs by itself. The stress suites, the release check and the nightly workflow all set it.
+ * seeds that a test runs by itself. The stress suites and the nightly workflow set it.
  */
 
 const PROGRESS_INTERVAL_MS = 30_000;
