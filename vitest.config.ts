@@ -1,64 +1,17 @@
-import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { globSync } from "tinyglobby";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { parseCLI } from "vitest/node";
 import { viteTaskCode } from "./scripts/task-code/register.mjs";
+import { dailyTests, type Tier, tierOf } from "./scripts/test-tiers.ts";
 import { DIST, ROOT, SUBPATH_ENTRIES } from "./scripts/workspace.mjs";
 
-/**
- * The fast tier, which `npm test` runs: the unit tests, and these files. List at most one end-to-end file per feature.
- * Every `*.long.test.ts` is in the long tier, every `*.limits.test.ts` in the limits tier, and the rest in the slow tier.
- */
-const FAST = [
-  "packages/*/src/**/*.test.ts",
-  "scripts/**/*.test.ts",
-  "test/docs/docs.test.ts",
-  "test/package/tidy.test.ts",
-  "test/kit/seeds.test.ts",
-  "test/operations/cli/command.test.ts",
-  "test/functions/closures/claims.test.ts",
-  "test/cluster/external.test.ts",
-  "test/libraries/consensus/replica.test.ts",
-  "test/rdd/errors/user-errors.test.ts",
-  "test/libraries/extend/library.test.ts",
-  "test/runtime/faults/losses.test.ts",
-  "test/data/delta/metadata-rules.test.ts",
-  "test/data/formats/as-saved.test.ts",
-  "test/data/formats/duckdb.test.ts",
-  "test/functions/golden/plans.test.ts",
-  "test/libraries/graph/operators.test.ts",
-  "test/libraries/mapreduce/hadoop.test.ts",
-  "test/runtime/memory/spill.test.ts",
-  "test/libraries/ml/pipeline.test.ts",
-  "test/operations/default-errors/*.test.ts",
-  "test/operations/monitoring.test.ts",
-  "test/rdd/oracle/operators.test.ts",
-  "test/package/bundles.test.ts",
-  "test/rdd/fuzz/programs.test.ts",
-  "test/sql/data-frame.test.ts",
-  "test/data/storage/documented-replies.test.ts",
-  "test/data/storage/local.test.ts",
-  "test/streaming/query.test.ts",
-  "test/rdd/tasks/task-context.test.ts",
-  "test/operations/ui/report.test.ts",
-];
-const LONG = "**/*.long.test.ts";
-const LIMITS = "**/*.limits.test.ts";
 const IGNORED = ["**/node_modules/**", "**/dist/**", "bench/.*/**"];
 
-/** Unit tests that need their own process: they mock modules, search the heap, or wait for the garbage collector. */
-const ISOLATED_UNITS = [
-  "packages/capture/src/capture-errors.test.ts",
-  "packages/capture/src/configuration/package-inspection.test.ts",
-  "packages/driver/src/cluster/served-files.test.ts",
-  "packages/driver/src/shared/shared-variables.test.ts",
-  "packages/engine/src/lib/values/own-properties.test.ts",
-  "packages/executor/src/io/failing-writes.test.ts",
-  "packages/executor/src/shared/shared-memory.test.ts",
-  "packages/executor/src/shared/collect-in-steps.test.ts",
-];
+const UNITS = ["packages/*/src/**/*.test.ts", "scripts/**/*.test.ts"];
+/** These get a process each, so they may mock modules, search the heap, or wait for the garbage collector. */
+const SLOW_UNITS = UNITS.map((pattern) => pattern.replace(".test.ts", ".slow.test.ts"));
 /** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
 const INTERNAL = [
   "test/functions/{closures,corpus,golden,stage-compiler}/**/*.test.ts",
@@ -100,16 +53,16 @@ const GROUPS = [
   {
     name: "units",
     vite: againstSources,
-    include: ["packages/*/src/**/*.test.ts", "scripts/**/*.test.ts"],
-    exclude: ISOLATED_UNITS,
+    include: UNITS,
+    exclude: SLOW_UNITS,
     // Loading the modules again for each file would take as long as the tests themselves.
     isolate: false,
   },
-  { name: "internal", vite: againstSources, include: [...INTERNAL, ...ISOLATED_UNITS], exclude: [] },
+  { name: "internal", vite: againstSources, include: [...INTERNAL, ...SLOW_UNITS], exclude: [] },
   {
     name: "programs",
     vite: againstBundles,
-    include: ["{test,examples}/**/*.test.ts"],
+    include: ["test/**/*.test.ts"],
     exclude: INTERNAL,
     server: { deps: { external: [/packages\/volley\/dist/] } },
   },
@@ -128,28 +81,17 @@ const COMMON = {
   ],
 };
 
-/**
- * Returns one project per group, named `<prefix><group>`, with those of `files` that are in the group. `masters` selects
- * from the masters of test/kit/masters.ts.
- */
-function projects(prefix: string, files: readonly string[], masters: string): TestProjectInlineConfiguration[] {
+/** Returns one project per group, named `<name>-<group>`, with those of `files` that are in the group. */
+function projects(name: string, files: readonly string[]): TestProjectInlineConfiguration[] {
   return GROUPS.map(({ vite, ...group }) => {
     const include = findFiles(group.include, group.exclude).filter((file) => files.includes(file));
-    const env = { VOLLEY_TEST_MASTERS: masters };
-    return { ...vite, test: { ...COMMON, ...group, name: prefix + group.name, include, env } };
+    return { ...vite, test: { ...COMMON, ...group, name: `${name}-${group.name}`, include } };
   });
-}
-
-/** The slow tier also repeats the fast tests that depend on the master, on the second one. */
-function slowProjects(): TestProjectInlineConfiguration[] {
-  const slowFiles = findFiles(["**/*.test.ts"], [LONG, LIMITS]).filter((file) => !fastFiles.includes(file));
-  const repeated = fastFiles.filter((file) => /\bonEveryMaster\b/.test(readFileSync(join(ROOT, file), "utf8")));
-  return [...projects("slow-", slowFiles, "all"), ...projects("slow-second-master-", repeated, "second")];
 }
 
 /** These files measure time and memory, so each has its own process and runs alone, after the files of other tiers. */
 function limitsProjects(): TestProjectInlineConfiguration[] {
-  return projects("limits-", findFiles([LIMITS], []), "all").map((project) => ({
+  return projects("limits", filesOf("limits")).map((project) => ({
     ...project,
     test: { ...project.test, isolate: true, fileParallelism: false },
   }));
@@ -167,12 +109,15 @@ function findFiles(patterns: readonly string[], exclude: readonly string[]): str
   return globSync(patterns, { cwd: ROOT, ignore: [...IGNORED, ...exclude] });
 }
 
-const fastFiles = findFiles(FAST, [LONG, LIMITS]);
+const allFiles = findFiles(["test/**/*.test.ts", ...UNITS], []);
+const filesOf = (tier: Tier) => allFiles.filter((file) => tierOf(file) === tier);
+
 // The other tiers are left out unless the command line selects tests by path or by project.
 const { filter, options } = parseCLI(["vitest", ...process.argv.slice(2)], { allowUnknownOptions: true });
 const selectsTests = filter.length > 0 || options.project !== undefined;
 // `--project=*` does not select the limits.
 const testsLimits = options.project === undefined ? selectsTests : String(options.project).includes("limits-");
+const testsDaily = String(options.project).includes("daily-");
 const testsBackends = String(options.project) === "backends";
 
 export default defineConfig({
@@ -190,8 +135,9 @@ export default defineConfig({
     projects: testsBackends
       ? [backendsProject()]
       : [
-          ...projects("", fastFiles, "first"),
-          ...(selectsTests ? [...slowProjects(), ...projects("long-", findFiles([LONG], []), "all")] : []),
+          ...projects("fast", filesOf("fast")),
+          ...(selectsTests ? [...projects("slow", filesOf("slow")), ...projects("long", filesOf("long"))] : []),
+          ...(testsDaily ? projects("daily", dailyTests(filesOf("long"))) : []),
           ...(testsLimits ? limitsProjects() : []),
         ],
   },

@@ -1,6 +1,6 @@
 /**
  * Checks the project's rules that Biome does not have: layers, cycles, clocks and promises in pure code, the lock file, and
- * machine-specific paths. `npm run lint tidy` prints the findings, and `test/package/tidy.test.ts` fails if there are any.
+ * machine-specific paths. `npm run lint tidy` prints the findings, and `test/package/tidy.fast.test.ts` fails if there are any.
  */
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";

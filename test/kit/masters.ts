@@ -12,14 +12,11 @@ export const MASTERS = ["local[2]", "local-cluster[2,1,256]"] as const;
  */
 export const FAULTS_MASTER = process.env.FAULTS_MASTER ?? "local-cluster[2,1,256]";
 
-/** The fast tier runs a suite on the first master, and the slow tier repeats it on the second; see vitest.config.ts. */
-const SELECTED: Readonly<Record<string, readonly string[]>> = { first: [MASTERS[0]], second: [MASTERS[1]] };
-
 /** Runs a suite once for each master, with one context each. Tests that stay on the driver need only one master. */
 export function onEveryMaster(
   name: string,
   suite: (context: () => VolleyContext) => void,
-  masters: readonly string[] = SELECTED[process.env.VOLLEY_TEST_MASTERS ?? ""] ?? MASTERS,
+  masters: readonly string[] = MASTERS,
   options: VolleyOptions = {},
 ): void {
   describe.each(masters)(`${name} on %s`, (master) => {

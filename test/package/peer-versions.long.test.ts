@@ -1,3 +1,4 @@
+// Needs Java.
 /**
  * Repeats tests with the oldest supported major versions of the optional peers. Executors resolve
  * peers from Volley's own files, so the tests run in a copy of the repository.

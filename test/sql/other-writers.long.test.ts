@@ -1,3 +1,4 @@
+// Needs Java.
 /**
  * Random queries over the Parquet files of other engines. DuckDB trusts the same statistics as Volley, so the oracle
  * never sees the files: it is a table in memory, queried with the optimizer off.

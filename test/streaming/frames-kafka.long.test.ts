@@ -1,3 +1,4 @@
+// Needs Java.
 /** Streaming DataFrames against a real broker, with the queries of the recipe "A stream of flights". */
 
 import { spawn } from "node:child_process";

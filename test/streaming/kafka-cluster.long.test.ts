@@ -1,3 +1,4 @@
+// Needs Java.
 /** Two replicated Kafka brokers with SCRAM over TLS, which are restarted, killed and frozen. */
 
 import { readdirSync, readFileSync } from "node:fs";

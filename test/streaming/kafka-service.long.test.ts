@@ -1,3 +1,4 @@
+// Needs Java.
 /** Permissions, consumer groups, typed records, dead letters and tables, on one broker. */
 
 import { execFile } from "node:child_process";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** The Kafka source and sink against a real broker. Kafka's own Java clients write the input and read the output. */
 
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Spark's `table_changes` and `deltaSource` read the same changes from the tables that Volley has changed. */
 
 import { mkdirSync, readFileSync } from "node:fs";

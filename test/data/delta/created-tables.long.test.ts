@@ -1,3 +1,4 @@
+// Needs Java.
 /** Spark opens and then changes a table for each combination of what Volley can put into a new one. */
 
 import { basename, join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Other engines read the tables that `refresh` writes, and `deltaSource` reads theirs. */
 
 import { join } from "node:path";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** deltalake and Spark read a table after each kind of repair, the removal of its log, races and kills. */
 
 import { cpSync, mkdirSync, readdirSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** deltalake and Spark read the tables that Volley has written or changed, and give the same answers to filters. */
 
 import { existsSync, readdirSync, rmSync } from "node:fs";

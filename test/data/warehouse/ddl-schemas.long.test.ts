@@ -1,3 +1,4 @@
+// Needs Java.
 /** Reads the same files with the same schema in Spark's DDL, in Volley and in Spark, and compares the saved tables. */
 
 import { writeFileSync } from "node:fs";

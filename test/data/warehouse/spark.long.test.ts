@@ -1,3 +1,4 @@
+// Needs Java.
 /** Runs the same statements in Volley and in Delta for Spark, and compares the tables after each one. */
 
 import { cpSync, existsSync, readdirSync, readFileSync, utimesSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** The programs in docs/ run on the built package, and print the stated output. */
 
 import { copyFileSync, readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** The fast part of the guide's tests. guide.long.test.ts runs the other pages, and published-types.test.ts checks the types. */
+/** The short part of the guide's tests. guide.long.test.ts runs the other pages, and published-types.test.ts checks the types. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";

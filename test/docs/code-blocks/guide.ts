@@ -30,7 +30,7 @@ export interface Program {
   readonly stated: string[];
 }
 
-/** The pages whose programs are in the fast tier. */
+/** The pages whose programs run in every run of CI. */
 export const FAST_PAGES = ["docs/guide/caching.md", "docs/guide/from-spark.md", "docs/guide/tuning.md"];
 
 const FENCED_BLOCK = /^( *)```(\S*)([^\n]*)\n(.*?)^\1```$/gms;

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Runs both sides of the recipe "Port a PySpark job". It needs Python 3 and Java 25. */
 
 import { execFileSync, spawn } from "node:child_process";

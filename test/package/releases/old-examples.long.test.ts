@@ -1,3 +1,4 @@
+// Needs Java.
 /**
  * The examples of bd6317e3 print, on this build, what they printed on that one. record-programs.ts has recorded both.
  * docs/internals/releasing.md says what to do if one fails.

@@ -1,3 +1,4 @@
+// Needs Java.
 /**
  * The programs of bd6317e3's guide print, on this build, what their pages stated. record-programs.ts has recorded the
  * pages. docs/internals/releasing.md says what to do if one fails.

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Runs a ported job over a real broker and over CSV files, and compares its results with those of the original on Spark. */
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Draws expressions over decimals, doubles, text and instants, and compares their text with that of real Spark. */
 
 import { readFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// Needs Java.
 /** Stages a type 2 merge of real earthquakes as PySpark jobs do, and compares the saved tables with those of real Spark. */
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";

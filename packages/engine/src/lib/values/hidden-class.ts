@@ -12,7 +12,7 @@ import { types } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { isMainThread } from "node:worker_threads";
 
-/** The V8 of Node 26. Before raising it, run own-properties.test.ts on the newer Node. */
+/** The V8 of Node 26. Before raising it, run own-properties.slow.test.ts on the newer Node. */
 const NEWEST_TESTED_V8 = 14;
 /** Another thread may reset the flag just when this thread needs it. */
 const COMPILE_ATTEMPTS = 10;

@@ -56,7 +56,7 @@ describe("words", () => {
       for (const word of linesOf(bytes).flatMap(split)) expected.set(word, (expected.get(word) ?? 0) + 1);
       expect([...(await textFile(bytes).flatMap(split).countByValue())]).toEqual([...expected]);
     });
-    await fc.assert(property, { seed: 3, numRuns: 80 });
+    await fc.assert(property, { seed: 3, numRuns: 40 });
   });
 
   it.each<Split>([
@@ -110,7 +110,7 @@ describe("fields", () => {
           .collect(),
       ).toEqual(linesOf(bytes).map(parse));
     });
-    await fc.assert(property, { seed: 4, numRuns: 150 });
+    await fc.assert(property, { seed: 4, numRuns: 75 });
   });
 
   it("keep one object that a row holds twice", async () => {

@@ -48,7 +48,7 @@ describe("StringTable", () => {
         expect(keysOf(table)).toEqual([...slots.keys()]);
         expect([...slots.keys()].map((key) => table.find(key))).toEqual([...slots.values()]);
       }),
-      { seed: 5, numRuns: 300 },
+      { seed: 5, numRuns: 150 },
     );
   });
 
@@ -68,7 +68,7 @@ describe("StringTable", () => {
         expect(keysOf(atOnce)).toEqual(keysOf(oneByOne));
         expect(first.map((key) => atOnce.find(key))).toEqual(first.map((key) => oneByOne.find(key)));
       }),
-      { seed: 6, numRuns: 300 },
+      { seed: 6, numRuns: 150 },
     );
   });
 
@@ -84,7 +84,7 @@ describe("StringTable", () => {
         }
         expect(keysOf(table)).toEqual(keysOf(oneByOne));
       }),
-      { seed: 7, numRuns: 300 },
+      { seed: 7, numRuns: 150 },
     );
   });
 

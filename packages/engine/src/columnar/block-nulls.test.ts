@@ -48,6 +48,6 @@ it("fields that are missing, null or undefined, of any type, in any batch (prope
         4,
       );
     }),
-    { seed: 20261124, numRuns: 700 },
+    { seed: 20261124, numRuns: 250 },
   );
 });

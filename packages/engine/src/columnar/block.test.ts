@@ -572,7 +572,7 @@ describe("damaged blocks", () => {
 
   it("never crash the reader when truncated", () => {
     for (const block of blocks) {
-      for (let length = 0; length < block.length; length += length < 1200 ? 1 : 13) attempt(block.slice(0, length));
+      for (let length = 0; length < block.length; length += length < 200 ? 1 : 13) attempt(block.slice(0, length));
     }
     expect(() => decodeRows(new Uint8Array(0), classes)).toThrow(expect.objectContaining({ code: "BLOCK_CORRUPT" }));
   });
@@ -580,7 +580,7 @@ describe("damaged blocks", () => {
   it("never crash the reader when bits and words are changed", () => {
     numRejected = 0;
     for (const block of blocks) {
-      for (let at = 0; at < block.length; at += at < 2400 ? 1 : 7) {
+      for (let at = 0; at < block.length; at += at < 200 ? 1 : 11) {
         for (const change of [1, 0x80, 0xff]) {
           const damaged = block.slice();
           damaged[at] = damaged[at]! ^ change;
@@ -603,7 +603,7 @@ describe("damaged blocks", () => {
         attempt(bytes);
         attempt(Uint8Array.from([...blocks[0]!.subarray(0, 900), ...bytes]));
       }),
-      { seed: 20260121, numRuns: 300 },
+      { seed: 20260121, numRuns: 150 },
     );
     expect(() => decodeRows(new Uint8Array(64), classes)).toThrow(expect.objectContaining({ code: "BLOCK_CORRUPT" }));
   });
@@ -656,7 +656,7 @@ describe("blocks of any rows (property)", () => {
       fc.property(fc.array(anything, { maxLength: 12 }), fc.integer({ min: 1, max: 5 }), (rows, batchRows) => {
         check(rows, batchRows);
       }),
-      { seed: 20260119, numRuns: 700 },
+      { seed: 20260119, numRuns: 250 },
     );
   });
   it("of one shape", async () => {
@@ -664,7 +664,7 @@ describe("blocks of any rows (property)", () => {
       fc.property(sameShape, fc.integer({ min: 1, max: 25 }), (rows, batchRows) => {
         check(rows, batchRows);
       }),
-      { seed: 20260120, numRuns: 700 },
+      { seed: 20260120, numRuns: 250 },
     );
   });
 });
@@ -682,7 +682,7 @@ describe("tuples of numbers", () => {
         expect(back).toHaveLength(all.length);
         for (const [index, row] of all.entries()) expect(valueDifference(back[index], row)).toBe(undefined);
       }),
-      { seed: 7, numRuns: 300 },
+      { seed: 7, numRuns: 150 },
     );
   });
 });

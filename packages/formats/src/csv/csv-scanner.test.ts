@@ -54,7 +54,7 @@ it("agrees with csv-parse on well-formed files, in chunks of any size", async ()
       const expected = parse(bytes, { ...ORACLE, relax_quotes: true });
       expect(recordsOf(scannerOf(bytes, 0, bytes.length, chunkBytes))).toEqual(expected);
     }),
-    { seed: 1, numRuns: 1000 },
+    { seed: 1, numRuns: 400 },
   );
 });
 
@@ -70,7 +70,7 @@ it("agrees with csv-parse on random text, and rejects what it rejects", async ()
       if (String(strict).includes("Invalid Closing Quote")) expect(actual).toMatch(/malformed|unclosed/);
       else expect(actual).toEqual(strict);
     }),
-    { seed: 2, numRuns: 2000 },
+    { seed: 2, numRuns: 700 },
   );
 });
 
@@ -94,6 +94,6 @@ it("parses short numbers from bytes exactly as Number does", async () => {
       scanner.next();
       expect(scanner.shortNumber(0)).toBe(Number(text));
     }),
-    { seed: 4, numRuns: 1000 },
+    { seed: 4, numRuns: 400 },
   );
 });

@@ -100,10 +100,10 @@ describe("unserializable values", () => {
       expect(error.details.path).toBe(path);
       expect(error.message).toContain(`\`${path}\``);
       expect(error.message).toMatch(says);
-      expect(error.details.place?.file).toMatch(/capture-errors\.test\.ts$/);
+      expect(error.details.place?.file).toMatch(/capture-errors\.slow\.test\.ts$/);
       const line = lineOf("const error = refused(() => cfg);");
       expect(error.details.place?.line).toBe(line);
-      expect(error.message).toContain(`capture-errors.test.ts:${line}:`);
+      expect(error.message).toContain(`capture-errors.slow.test.ts:${line}:`);
     });
   }
 
@@ -135,7 +135,7 @@ describe("unserializable values", () => {
     const line = lineOf("const send = (text");
     expect(error.message).toMatch(
       new RegExp(
-        `^\`send\` \\(used by the function passed to map\\) at .*capture-errors\\.test\\.ts:${line}:\\d+ captures \`socket\``,
+        `^\`send\` \\(used by the function passed to map\\) at .*capture-errors\\.slow\\.test\\.ts:${line}:\\d+ captures \`socket\``,
       ),
     );
     expect(error.details.path).toBe("socket");
@@ -230,7 +230,7 @@ describe("unserializable values", () => {
     expect(error.code).toBe("CONTEXT_IN_CLOSURE");
     expect(error.details.path).toBe("vc.inner");
     expect(error.message).toMatch(
-      /the context is used inside a function \(vc\.inner, captured at .*capture-errors\.test\.ts/,
+      /the context is used inside a function \(vc\.inner, captured at .*capture-errors\.slow\.test\.ts/,
     );
     class Report {
       readonly context = new Context();

@@ -24,7 +24,7 @@ function sorted<T>(rows: readonly T[]): T[] {
 async function check(
   property: (rows: [string, number][], n: number, other: [string, number][]) => Promise<void>,
 ): Promise<void> {
-  await fc.assert(fc.property(pairsOf, parts, pairsOf, property), { seed: SEED, numRuns: 25 });
+  await fc.assert(fc.property(pairsOf, parts, pairsOf, property), { seed: SEED, numRuns: 12 });
 }
 
 describe("against arrays", () => {

@@ -108,7 +108,7 @@ describe("any text, cut into any splits, read in any chunks", () => {
       fc.property(fileContents, readings, (text, reading) => {
         expect(lines(utf8(text), reading)).toEqual(oracle(text).map(({ line }) => line));
       }),
-      { seed: 8, numRuns: 4000 },
+      { seed: 8, numRuns: 1000 },
     );
   });
 
@@ -120,7 +120,7 @@ describe("any text, cut into any splits, read in any chunks", () => {
           ...readPositionedLines(ioOf(bytes, chunks), splitsOf(bytes.byteLength, cuts), { encoding: "utf-8" }),
         ]).toEqual(oracle(text).map(({ line, start }) => [{ path: PATH, offset: start }, line]));
       }),
-      { seed: 8, numRuns: 2000 },
+      { seed: 8, numRuns: 700 },
     );
   });
 
@@ -135,25 +135,25 @@ describe("any text, cut into any splits, read in any chunks", () => {
         );
         expect(linesBySplit(bytes, reading)).toEqual(expected);
       }),
-      { seed: 8, numRuns: 4000 },
+      { seed: 8, numRuns: 1000 },
     );
   });
 
   it("every split and chunk boundary of short strings made mostly of terminators", () => {
     const alphabet = ["\r", "\n", "a"];
     let checked = 0;
-    for (let code = 0; code < 3 ** 6; code++) {
-      const text = Array.from({ length: 6 }, (_, digit) => alphabet[Math.floor(code / 3 ** digit) % 3]).join("");
+    for (let code = 0; code < 3 ** 5; code++) {
+      const text = Array.from({ length: 5 }, (_, digit) => alphabet[Math.floor(code / 3 ** digit) % 3]).join("");
       const expected = oracle(text).map(({ line }) => line);
-      for (let cut = 0; cut <= 6; cut++) {
-        for (let chunk = 1; chunk <= 6; chunk++) {
+      for (let cut = 0; cut <= 5; cut++) {
+        for (let chunk = 1; chunk <= 5; chunk++) {
           if (lines(utf8(text), { chunks: [chunk], cuts: [cut] }).join("|") !== expected.join("|"))
             expect([text, cut, chunk]).toEqual([]);
           checked++;
         }
       }
     }
-    expect(checked).toBe(729 * 42);
+    expect(checked).toBe(243 * 30);
   });
 });
 

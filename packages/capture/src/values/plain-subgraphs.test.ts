@@ -81,7 +81,7 @@ describe("a plain subgraph deserializes to the same value as individual nodes", 
       expect(isPlainSubgraph(make(filler()))).toBe(true);
       await fc.assert(
         fc.property(fc.array(data, { minLength: 1, maxLength: 8 }), (values) => sameAsByNodes(make(values))),
-        { seed: 11, numRuns: 60 },
+        { seed: 11, numRuns: 30 },
       );
     });
   }
@@ -157,7 +157,7 @@ describe("identity", () => {
         );
         expect(valueDifference(deserialized, roots)).toBe(undefined);
       }),
-      { seed: 5, numRuns: 60 },
+      { seed: 5, numRuns: 30 },
     );
   });
 

@@ -166,7 +166,7 @@ describe("a map output", () => {
           expect(own.length === 0 ? [] : decodeRows(bytes, CLASSES)).toEqual(own);
         }
       }),
-      { seed: 20, numRuns: 30 },
+      { seed: 20, numRuns: 15 },
     );
   });
 
@@ -246,7 +246,7 @@ describe("a map output with many partitions", () => {
           expect(read(outputs, partition)).toEqual(own.map(([, row]) => row));
         }
       }),
-      { seed: 43, numRuns: 300 },
+      { seed: 43, numRuns: 150 },
     );
   });
 

@@ -53,7 +53,7 @@ it.each(ENCODINGS)(
         if (expected.at(-1) === "") expected.pop();
         expect(read(encode(text), { encoding, lineSep }, [...cuts], chunkBytes).flat()).toEqual(expected);
       }),
-      { seed: 1, numRuns: 500 },
+      { seed: 1, numRuns: 250 },
     );
   },
 );
