@@ -41,7 +41,7 @@ const TASKS = [
   }),
   task({
     name: "postcss",
-    strings: textsOf("node_modules/istanbul-reports/lib/**/*.css"),
+    strings: textsOf("node_modules/@vitest/istanbul-lib-report/dist/**/*.css"),
     first(css) {
       const root = postcss.parse(css);
       return [() => root.toString(), root.nodes] as const;
