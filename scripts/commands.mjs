@@ -205,6 +205,11 @@ export const COMMANDS = {
       20,
       5,
     ),
+    machines: generated(
+      "Runs every example on simulated machines with 16 and with 64 cores.",
+      "vitest run test/runtime/machines/examples",
+      2,
+    ),
     nightly: command(
       'Runs the job of the recipe "A nightly job" on MinIO through six killed executors, an outage of 20 s, rotated credentials and two killed drivers. Then runs a job on two hosts through a full disk, a corrected schema and a late file.',
       "vitest run test/operations/nightly.long",

@@ -2,8 +2,9 @@
 
 import { readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { runOnMachine } from "../../kit/run-on-machine.ts";
+import { chooseSeeds } from "../../kit/seeds.ts";
 import { useStrictWarnings } from "../../kit/warnings.ts";
 
 useStrictWarnings();
@@ -13,13 +14,21 @@ const EXAMPLES = resolve(import.meta.dirname, "../../../examples");
 const NEEDS_SETUP = /postgres|embeddings|npm-logs/;
 const names = readdirSync(EXAMPLES).filter((file) => file.endsWith(".ts") && !NEEDS_SETUP.test(file));
 
-describe.each([
+const MACHINES = [
   { cores: 16, gibibytes: 16 },
   { cores: 64, gibibytes: 256 },
-])("on $cores cores", (machine) => {
-  it.each(names)("%s ends without advice about its partitions", { timeout: 600_000 }, async (name) => {
+];
+/** A seed runs each example on one of the machines, and the next seed on the other. */
+const runs = chooseSeeds("1").flatMap((seed) =>
+  names.map((name, index) => ({ name, machine: MACHINES[(index + seed) % MACHINES.length] })),
+);
+
+it.each(runs)(
+  "$name on $machine.cores cores ends without advice about its partitions",
+  { timeout: 600_000 },
+  async ({ name, machine }) => {
     const { stdout, stderr } = await runOnMachine(machine, join(EXAMPLES, name));
     expect(stdout).not.toBe("");
     expect(stdout + stderr).not.toMatch(/The stage used only \d+ of/);
-  });
-});
+  },
+);
