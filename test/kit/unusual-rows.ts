@@ -3,6 +3,7 @@
  * columns unless the encoder notices that object. The functions are also captured by tasks and run on executors.
  */
 import { Prng } from "@volley/engine/lib/math/prng.js";
+import { temporalKey, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 
 class Point {
   x: unknown;
@@ -144,6 +145,7 @@ function fingerprintOfContents(value: object, seen: Map<object, number>): string
   if (value instanceof Map || value instanceof Set) return fingerprint([...value], seen);
   if (value instanceof Date || value instanceof Number) return String(Number(value));
   if (value instanceof RegExp || value instanceof URL) return String(value);
+  if (temporalTypeOf(value) !== undefined) return temporalKey(value);
   if (value instanceof ArrayBuffer || value instanceof DataView) return String(value.byteLength);
   return Array.isArray(value) ? "array" : "";
 }

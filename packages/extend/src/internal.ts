@@ -80,6 +80,7 @@ export {
   replaceThread,
   retryOutages,
   rowMapper,
+  rowsEqual,
   scanFileRange,
   showValue,
   singleByteDecoder,

@@ -29,6 +29,7 @@ function toJson(value: unknown, path: string, depth: number, invalid: Invalid): 
   // A Map becomes a list of pairs, as in saveAsTextFile.
   if (kind === "list" || kind === "map")
     return Array.from(value as Iterable<unknown>, (item) => toJson(item, path, depth + 1, invalid));
+  if (kind === undefined && JSON.isRawJSON(value)) return value;
   const { toJSON } = value as { toJSON?: unknown };
   if (typeof toJSON === "function" && kind !== "date" && kind !== "bytes")
     return toJson(toJSON.call(value), path, depth + 1, invalid);

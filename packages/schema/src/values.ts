@@ -7,7 +7,7 @@ export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "b
 
 /** Whether a value is a plain object or an instance of a user's class. */
 export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && tagOf(value) === "[object Object]";
+  return typeof value === "object" && tagOf(value) === "[object Object]" && !JSON.isRawJSON(value);
 }
 
 /**
@@ -20,7 +20,7 @@ export function kindOf(value: unknown): ValueKind | undefined {
   if (type !== "object" || value === null) return undefined;
   if (Array.isArray(value)) return "list";
   const tag = tagOf(value);
-  if (tag === "[object Object]") return "struct";
+  if (tag === "[object Object]") return JSON.isRawJSON(value) ? undefined : "struct";
   if (isDate(value as object) || isTemporalTime(value)) return "date";
   if (tag === "[object ArrayBuffer]" || (tag === "[object Uint8Array]" && ArrayBuffer.isView(value))) return "bytes";
   if (tag === "[object Set]" || (ArrayBuffer.isView(value) && "length" in value)) return "list";

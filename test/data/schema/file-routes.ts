@@ -1,6 +1,7 @@
 /** Reads one CSV or JSON file by every route, and each result again after it was saved as Parquet. */
 
-import { isDeepStrictEqual } from "node:util";
+import { rowsEqual } from "@volley/engine/lib/values/rows-equal.js";
+import { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 import { expect } from "vitest";
 import type { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
@@ -34,6 +35,7 @@ function comparable(value: unknown): unknown {
   if (typeof value === "bigint") return Number(value);
   if (typeof value === "number") return value + 0;
   if (typeof value !== "object" || value === null || value instanceof Date) return value;
+  if (temporalTypeOf(value) !== undefined) return value;
   if (Array.isArray(value)) return value.map(comparable);
   const entries = Object.entries(value).filter(([, field]) => field !== null && field !== undefined);
   return Object.fromEntries(entries.map(([name, field]) => [name, comparable(field)]));
@@ -52,7 +54,7 @@ export async function startFileRoutes(vc: VolleyContext, newPath: () => string) 
   return async function expectOneMeaning({ format, path, options = {}, columns, rows }: ExpectedFile): Promise<void> {
     const expectRows = (route: string, found: readonly unknown[], expected = rows) => {
       expect(found.length, route).toBe(expected.length);
-      const differing = found.findIndex((row, at) => !isDeepStrictEqual(comparable(row), comparable(expected[at])));
+      const differing = found.findIndex((row, at) => !rowsEqual(comparable(row), comparable(expected[at])));
       expect(comparable(found[differing]), `${route}, row ${differing}`).toEqual(comparable(expected[differing]));
     };
     const inferred = routes.readFrame(format, path, options);

@@ -1,8 +1,9 @@
 /** Runs one function in every operator that accepts it, and compares the results with arrays. */
 
-import { inspect, isDeepStrictEqual } from "node:util";
+import { inspect } from "node:util";
 import { createContext, Script } from "node:vm";
 import { functionInfo } from "@volley/engine/analysis/function-analysis.js";
+import { rowsEqual } from "@volley/engine/lib/values/rows-equal.js";
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { rowsFor } from "./rows-for.ts";
@@ -40,7 +41,7 @@ export async function checkFunction(text: string): Promise<{ jobs: number; diffe
       for (const source of sourcesOf(rows())) {
         jobs++;
         const actual = await job(source, f).catch(String);
-        if (!isDeepStrictEqual(actual, wanted.value))
+        if (!rowsEqual(actual, wanted.value))
           return {
             jobs,
             difference: `${name} over rows like ${format(rowOf(1))} returns ${format(actual)} instead of ${format(wanted.value)}`,
@@ -79,7 +80,7 @@ function answerOf(compute: () => unknown): { readonly value: unknown } | undefin
   callContext["compute"] = compute;
   try {
     const value: unknown = call.runInContext(callContext, { timeout: CALL_MS_MAX });
-    return isDeepStrictEqual(structuredClone(value), value) && !hasNamedElements(value) ? { value } : undefined;
+    return rowsEqual(structuredClone(value), value) && !hasNamedElements(value) ? { value } : undefined;
   } catch {
     // The function was not meant for these rows.
     return undefined;

@@ -465,6 +465,10 @@ describe("tableOf", () => {
     await expectRefusal("STREAM_TABLE_KEY_REPEATED", run(joined(["a1", "a2"]), { checkpointLocation }), 'keep: "last"');
     expect(await run(joined(["a1", "a2"], "last"), { checkpointLocation })).toEqual([["a", "a2"]]);
     expect(await run(joined(["a1", "a1"]))).toEqual([["a", "a1"]]);
+    const days = tableOf(() => context().parallelize([1, 2].map((day) => new Temporal.PlainDate(2026, 1, day))), {
+      key: () => "a",
+    });
+    await expectRefusal("STREAM_TABLE_KEY_REPEATED", run(orders.join(days, { key })));
   });
 
   it("refuses to refresh the same RDD", async () => {

@@ -1,6 +1,6 @@
 /** Finds what a program's files do with packages, under any alias. package-changes.ts decides what that changes. */
 
-import { MUTATORS } from "@volley/engine/analysis/function-analysis.js";
+import { MUTATORS } from "@volley/engine/lib/values/mutators.js";
 import type { SourceFile } from "../modules/user-sources.js";
 import { reachable } from "../source/reachable.js";
 import { SourceCode } from "../source/source-code.js";

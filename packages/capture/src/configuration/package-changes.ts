@@ -5,16 +5,12 @@
  * That finds the packages that hold the state, and the changes by calls whose result is used.
  */
 
-import {
-  analyzeFunction,
-  type FunctionAnalysis,
-  isMutation,
-  MUTATORS,
-} from "@volley/engine/analysis/function-analysis.js";
+import { analyzeFunction, type FunctionAnalysis, isMutation } from "@volley/engine/analysis/function-analysis.js";
 import { nameOf } from "@volley/engine/analysis/member-names.js";
 import type { NameUse } from "@volley/engine/analysis/name-use.js";
 import { type ClassNode, type FunctionNode, identifierName, nodesOf } from "@volley/engine/analysis/syntax.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { ADDERS, MUTATORS } from "@volley/engine/lib/values/mutators.js";
 import type { AnyNode } from "acorn";
 import { boundParts } from "../inspector/bound-functions.js";
 import { urlOf } from "../inspector/function-urls.js";
@@ -305,8 +301,6 @@ function definedMember(node: AnyNode): readonly AnyNode[] {
 function calledMember(node: AnyNode): string | undefined {
   return node.type === "CallExpression" && node.callee.type === "MemberExpression" ? nameOf(node.callee) : undefined;
 }
-
-const ADDERS: ReadonlySet<string> = new Set(["push", "unshift", "splice", "set", "add"]);
 
 /** Whether a function writes to a member of `this`, also under an alias (`var self = this`), or of itself. */
 function writesToReceiver(fn: FunctionNode | ClassNode): boolean {

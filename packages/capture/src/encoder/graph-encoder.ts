@@ -11,6 +11,7 @@ import type { NodeDescription, SpecialDescription } from "@volley/engine/closure
 import { EnvelopeWriter } from "@volley/engine/closure/envelope-writer.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { DATE_PROTOTYPE, isFakeDate } from "@volley/engine/lib/values/fake-dates.js";
 import { shareWritableGlobals } from "../functions/bindings.js";
 import { FunctionCapturer } from "../functions/function-nodes.js";
 import { InstancePrivates } from "../functions/instance-privates.js";
@@ -197,7 +198,12 @@ export class GraphEncoder {
       this.#functions.expandPrototype(node, value, constructor);
       return;
     }
-    const prototype = originalPrototypeOf(value);
+    if (JSON.isRawJSON(value))
+      throw this.#run.captureError(node, {
+        what: "a result of JSON.rawJSON",
+        hint: "Capture its text, and call JSON.rawJSON in the function.",
+      });
+    const prototype = isFakeDate(value) ? DATE_PROTOTYPE : originalPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
       if (describeEnumMember(this.#run, node, value, prototype)) return;
       if (describeRebuiltObject(this.#run, node, value)) return;

@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, INTEGRITY_LEVEL, NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
+import { DATE_PROTOTYPE, isFakeDate } from "@volley/engine/lib/values/fake-dates.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
 import { DURATION_UNITS } from "@volley/engine/lib/values/temporal.js";
@@ -31,8 +32,7 @@ export function kindOf(value: object, reach: Reach, namedProperties: (value: obj
     return { own: { kind: NODE.object }, prototype: Object.prototype };
   if (Array.isArray(value)) return arrayKind(value as unknown[], reach, namedProperties);
   if (ArrayBuffer.isView(value)) return viewKind(value, reach, namedProperties);
-  if (types.isDate(value))
-    return { own: { kind: NODE.date, numbers: [Date.prototype.getTime.call(value)] }, prototype: Date.prototype };
+  if (types.isDate(value)) return dateKind(value);
   if (types.isRegExp(value)) return regexpKind(value, reach);
   if (types.isMap(value)) return mapKind(value, reach);
   if (types.isSet(value)) return setKind(value, reach);
@@ -41,6 +41,14 @@ export function kindOf(value: object, reach: Reach, namedProperties: (value: obj
   if (types.isAnyArrayBuffer(value)) return bufferKind(value);
   if (value instanceof WeakRef) return weakRefKind(value as WeakRef<WeakKey>, reach);
   return constructKind(value) ?? { own: { kind: NODE.object }, prototype: Object.prototype };
+}
+
+function dateKind(date: Date): Kind {
+  return {
+    own: { kind: NODE.date, numbers: [Date.prototype.getTime.call(date)] },
+    prototype: DATE_PROTOTYPE,
+    skip: (key) => key === "constructor" && isFakeDate(date),
+  };
 }
 
 function arrayKind(array: unknown[], reach: Reach, namedProperties: (value: object) => OwnKey[]): Kind {

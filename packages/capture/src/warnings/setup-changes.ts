@@ -7,6 +7,7 @@ import { types } from "node:util";
 import { analyzeFunction } from "@volley/engine/analysis/function-analysis.js";
 import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { MUTATORS } from "@volley/engine/lib/values/mutators.js";
 import { isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 import { programConfiguration } from "../configuration/package-configuration.js";
 import type { CallSite, WriteSite } from "../configuration/source-index.js";
@@ -25,7 +26,6 @@ const DEPTH_MAX = 5;
 const FUNCTION_DEPTH_MAX = 2;
 
 const SETTER = /^(?:set|use|switch|select|enable|disable|configure|update)(?:[A-Z_]\w*)?$/;
-const MUTATOR = /^(?:set|add|delete|clear|push|unshift|pop|shift|splice)$/;
 const RESULT_VARIABLE = /(?<![\w$])([\w$]+)\s*=\s*await\s+[\w$.]+\.setup\b/g;
 /** Stands for any object, whose members are compared instead. */
 const OBJECT = Symbol("object");
@@ -200,9 +200,11 @@ function statementsThatMayChange(
     !text.startsWith("this") &&
     (name === "*" ? isHolder(text.split("[")[0]) : fields.has(name) || (holders.has(name) && text.includes("{")));
   const isChanger = ({ name, text, result: use }: CallSite) => {
-    if (use === "used" || use === "returned" || text.startsWith("this")) return false;
+    if (text.startsWith("this")) return false;
+    // Such a call changes its collection even if its result is used, as that of `getOrInsert` usually is.
+    if (MUTATORS.has(name)) return isHolder(text.split(`.${name}(`)[0]);
+    if (use === "used" || use === "returned") return false;
     if (text.startsWith("Object.assign(")) return isHolder(text.split(",")[0]);
-    if (MUTATOR.test(name)) return isHolder(text.split(`.${name}(`)[0]);
     return SETTER.test(name) && before.methods.has(name);
   };
   const program = programConfiguration();

@@ -11,6 +11,7 @@ const BUILTIN_CLASSES: Readonly<Record<string, new (message: string) => Error>> 
   URIError,
 };
 
+const NESTED_ERRORS = ["cause", "error", "suppressed"] as const;
 /** Causes nested deeper than this are left out. */
 const CAUSE_DEPTH_MAX = 16;
 
@@ -22,27 +23,25 @@ export function deserializeError(
   serialized: SerializedError,
   mapStack: (stack: string) => string = (stack) => stack,
 ): Error {
-  const chain: SerializedError[] = [];
-  for (
-    let at: SerializedError | undefined = serialized;
-    at !== undefined && chain.length < CAUSE_DEPTH_MAX;
-    at = at.cause
-  )
-    chain.push(at);
-  let cause: Error | undefined;
-  for (const current of chain.reverse()) {
+  const restore = (current: SerializedError, depth: number): Error => {
     const error = deserializeOne(current, mapStack);
-    if (cause !== undefined)
-      Object.defineProperty(error, "cause", { value: cause, enumerable: false, configurable: true, writable: true });
-    cause = error;
-  }
-  return cause as Error;
+    for (const key of depth < CAUSE_DEPTH_MAX ? NESTED_ERRORS : []) {
+      const nested = current[key];
+      if (nested !== undefined) Object.defineProperty(error, key, hidden(restore(nested, depth + 1)));
+    }
+    return error;
+  };
+  return restore(serialized, 1);
 }
+
+const hidden = (value: unknown) => ({ value, enumerable: false, configurable: true, writable: true });
 
 function deserializeOne(serialized: SerializedError, mapStack: (stack: string) => string): Error {
   const Class = Object.hasOwn(BUILTIN_CLASSES, serialized.name) ? BUILTIN_CLASSES[serialized.name]! : Error;
-  const error = new Class(serialized.message);
-  const hidden = (value: unknown) => ({ value, enumerable: false, configurable: true, writable: true });
+  const error =
+    serialized.suppressed === undefined
+      ? new Class(serialized.message)
+      : new SuppressedError(undefined, undefined, serialized.message);
   if (error.name !== serialized.name) Object.defineProperty(error, "name", hidden(serialized.name));
   // A stack captured here would show only irrelevant driver frames.
   Object.defineProperty(

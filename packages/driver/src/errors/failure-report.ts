@@ -18,6 +18,7 @@ import {
   type ErrorDetails,
   type Failure,
   isUserError,
+  type SerializedError,
   type UserPlace,
   VolleyError,
 } from "@volley/engine/lib/errors.js";
@@ -124,10 +125,16 @@ function headOf(failure: Failure, details: ErrorDetails): string {
   if (failure.code === "NOT_ITERABLE" && details.operator !== undefined)
     return `${details.operator}: ${failure.message}`;
   if (failure.code !== "USER_FUNCTION_FAILED") return failure.message;
-  const thrown = failure.cause === undefined ? failure.message : `${failure.cause.name}: ${failure.cause.message}`;
+  const thrown = failure.cause === undefined ? failure.message : describeError(failure.cause);
   return details.operator === undefined
     ? `a function threw ${thrown}`
     : `the function passed to ${details.operator} threw ${thrown}`;
+}
+
+/** The message of a SuppressedError says nothing about its two errors, so they are described in the order of events. */
+function describeError({ name, message, error, suppressed }: SerializedError): string {
+  if (error === undefined || suppressed === undefined) return `${name}: ${message}`;
+  return `${describeError(suppressed)}\nand then a disposal threw ${describeError(error)}`;
 }
 
 /** Says how a converted loop gets back what it had: another try for one call, or one call at a time. */

@@ -5,6 +5,7 @@
 
 import type { AnyNode } from "acorn";
 import { BoundedMap } from "../lib/bounded-map.js";
+import { MUTATORS } from "../lib/values/mutators.js";
 import { findFreeVariables } from "./free-variables.js";
 import { keyOf } from "./member-names.js";
 import type { FreeVariables, NameUse } from "./name-use.js";
@@ -47,23 +48,6 @@ export interface FunctionAnalysis {
 /** Limits the cache, because a program that generates functions can have any number of sources. */
 const ANALYSES_MAX = 20_000;
 const analyses = new BoundedMap<string, FunctionAnalysis>(ANALYSES_MAX);
-
-export const MUTATORS = new Set([
-  "push",
-  "pop",
-  "shift",
-  "unshift",
-  "splice",
-  "sort",
-  "reverse",
-  "fill",
-  "copyWithin",
-  "set",
-  "add",
-  "delete",
-  "clear",
-  "append",
-]);
 
 /**
  * Analyzes a function's source (`Function.prototype.toString`). Never throws: an unparsable source has kind `unknown`.

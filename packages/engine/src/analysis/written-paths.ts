@@ -1,7 +1,7 @@
 /** Finds the parts of its state that a reducer visibly modifies. It does not follow calls or variables. */
 
 import type { AnyNode } from "acorn";
-import { MUTATORS } from "./function-analysis.js";
+import { MUTATORS } from "../lib/values/mutators.js";
 import type { ValueInfo } from "./function-info.js";
 import type { FunctionTree } from "./function-tree.js";
 import { keyOf, nameOf } from "./member-names.js";

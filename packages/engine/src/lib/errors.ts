@@ -435,6 +435,9 @@ export interface SerializedError {
   readonly stack?: string | undefined;
   readonly code?: string | undefined;
   readonly cause?: SerializedError | undefined;
+  /** Of a SuppressedError: what a disposal threw, and the earlier error that this replaced. */
+  readonly error?: SerializedError | undefined;
+  readonly suppressed?: SerializedError | undefined;
   /** The error's own string, number and boolean properties, such as `status: 503`. */
   readonly fields?: Readonly<Record<string, string | number | boolean>> | undefined;
 }

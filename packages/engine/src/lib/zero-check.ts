@@ -1,8 +1,7 @@
 /** Detects a fold whose answer depends on the partitions, because its function or its zero cannot merge partial results. */
 
-// biome-ignore lint/correctness/noNodejsModules: it is a pure comparison that knows all built-in values
-import { isDeepStrictEqual } from "node:util";
 import { isReference } from "./values/plain-object.js";
+import { rowsEqual } from "./values/rows-equal.js";
 
 /** Partial results can be large, and a wrong function shows in nearly any of them. */
 export const CHECKED_RESULTS_MAX = 8;
@@ -14,7 +13,7 @@ const DEPTH_MAX = 6;
 
 /** Whether merging a partial result into the zero has returned the same value, apart from rounding. */
 export function isUnchanged(result: unknown, merged: unknown, depth = 0): boolean {
-  if (merged === result || isDeepStrictEqual(merged, result)) return true;
+  if (merged === result || rowsEqual(merged, result)) return true;
   if (typeof result === "number" && typeof merged === "number")
     return Math.abs(merged - result) <= RELATIVE_ERROR_MAX * Math.min(Math.abs(merged), Math.abs(result));
   if (!isReference(result) || !isReference(merged) || depth === DEPTH_MAX) return false;

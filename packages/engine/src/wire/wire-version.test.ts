@@ -65,6 +65,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   51: "7a1ec4157353a205",
   52: "00fbf4c39bff9928",
   53: "c746242a6be7c8cc",
+  54: "c77e84296c522dba",
 };
 
 /**

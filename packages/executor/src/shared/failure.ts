@@ -67,7 +67,15 @@ export function serializeError(error: unknown, depth = 0): SerializedError {
     ...(typeof stack === "string" ? { stack: truncate(stack) } : {}),
     ...(typeof code === "string" ? { code: code.slice(0, 200) } : {}),
     ...(cause === undefined || cause === null ? {} : { cause: serializeError(cause, depth + 1) }),
+    ...(name === "SuppressedError" && depth < CAUSES_MAX ? suppressedParts(from, depth + 1) : {}),
     ...(Object.keys(fields).length === 0 ? {} : { fields }),
+  };
+}
+
+function suppressedParts(from: Record<string, unknown>, depth: number): Pick<SerializedError, "error" | "suppressed"> {
+  return {
+    error: serializeError(readAny(from, "error"), depth),
+    suppressed: serializeError(readAny(from, "suppressed"), depth),
   };
 }
 

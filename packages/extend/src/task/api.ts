@@ -21,6 +21,7 @@ export { warnIfTasksAgree, warnOnce } from "@volley/engine/lib/task-warnings.js"
 export { ISO_DATE, parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
+export { rowsEqual } from "@volley/engine/lib/values/rows-equal.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 export { currentScan } from "@volley/engine/runtime/task/task-progress.js";

@@ -1,8 +1,7 @@
 /** Readers and writers both run a schema's transforms, so rows that pass through both are transformed twice. */
 
-import { isDeepStrictEqual } from "node:util";
 import type { RDD } from "volley";
-import { lineageOf, nodeOf, warnInProcess, warnOnce } from "volley/internal";
+import { lineageOf, nodeOf, rowsEqual, warnInProcess, warnOnce } from "volley/internal";
 import { fieldOf, isRecord, type ZodSchema } from "volley/schema";
 import { schemasIn } from "./schema-parts.js";
 
@@ -51,10 +50,10 @@ function checkTransforms(method: string, parts: readonly Part[], row: unknown): 
   for (const [name, schema] of parts) {
     const value = name !== undefined && isRecord(row) ? fieldOf(row, name) : row;
     const once = schema.safeParse(value);
-    if (!once.success || isDeepStrictEqual(once.data, value)) continue;
+    if (!once.success || rowsEqual(once.data, value)) continue;
     // A transform that leaves its own results as they are, like `trim`, does no harm when it runs twice.
     const twice = schema.safeParse(once.data);
-    if (!twice.success || isDeepStrictEqual(twice.data, once.data)) continue;
+    if (!twice.success || rowsEqual(twice.data, once.data)) continue;
     warnOnce(
       "TRANSFORM_REPEATED",
       `${method}: the reader has already run the transform of ${describePart(name)}, and the writer would change its values ` +

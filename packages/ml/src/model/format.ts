@@ -38,7 +38,7 @@ function encodeObject(value: object, rdds: RDD<unknown>[], reject: ((value: unkn
   if (value instanceof Date) return { $date: encode(value.getTime()) };
   if (value instanceof Map) return { $map: encode([...value]) };
   if (value instanceof Set) return { $set: encode([...value]) };
-  if (![Object.prototype, null].includes(Object.getPrototypeOf(value))) reject?.(value);
+  if (![Object.prototype, null].includes(Object.getPrototypeOf(value)) || JSON.isRawJSON(value)) reject?.(value);
   if (value instanceof RDD) return { $rdd: rdds.push(value) - 1 };
   const entries = Object.entries(value).flatMap(([key, field]) => {
     const encoded = encode(field);

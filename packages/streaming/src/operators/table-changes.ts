@@ -1,8 +1,7 @@
 /** Reduces the rows of a batch to one change for each key of a table. */
 
-import { isDeepStrictEqual } from "node:util";
 import { type Partitioner, type RDD, VolleyError } from "volley";
-import { showValue, warnOnce } from "volley/internal";
+import { rowsEqual, showValue, warnOnce } from "volley/internal";
 import { isRecord } from "volley/schema";
 
 /** Totals have no order, and are ranked instead: by the time of their window, or all alike if they have none. */
@@ -72,7 +71,7 @@ function later(onRepeat: OnRepeat | undefined, a: Version, b: Version): Version 
 
 function compare(a: Version, b: Version): number {
   if (a[3] === undefined || b[3] === undefined) return a[0] - b[0] || a[1] - b[1];
-  if (a[3] !== b[3] || isDeepStrictEqual(a[2], b[2])) return a[3] - b[3];
+  if (a[3] !== b[3] || rowsEqual(a[2], b[2])) return a[3] - b[3];
   throw new VolleyError(
     "INVALID_DATA",
     `toTable got the totals ${showValue(a[2])} and ${showValue(b[2])} for one key, and they have no order. ` +

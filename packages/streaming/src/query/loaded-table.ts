@@ -1,9 +1,8 @@
 /** One query's copy of a table from `tableOf`. It is indexed like state, so a batch reads only the keys that it has. */
 
-import { isDeepStrictEqual } from "node:util";
 import { HashPartitioner, type RDD, StorageLevel } from "volley";
 import { mapBatches, userFunctionError } from "volley/extend";
-import { isConditionError, loadScope, type Warn, warnOnce } from "volley/internal";
+import { isConditionError, loadScope, rowsEqual, type Warn, warnOnce } from "volley/internal";
 import type { KeySample } from "../operators/key-sample.js";
 import { lastValues } from "../operators/table-changes.js";
 import { keyRows, lookupUpdater, type TableJoin } from "../operators/table-join.js";
@@ -109,7 +108,7 @@ export class LoadedTable {
 }
 
 function requireEqualRows(a: unknown, b: unknown): void {
-  if (isDeepStrictEqual(a, b)) return;
+  if (rowsEqual(a, b)) return;
   warnOnce(
     "STREAM_TABLE_KEY_REPEATED",
     "different rows of a table from tableOf have the same key, but a join takes only one of them. Choose a key that is " +

@@ -1,5 +1,6 @@
 /** Comparing and copying the values that programs produce. */
 
+import { temporalKey, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 import type { Any } from "../program.ts";
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
@@ -20,6 +21,7 @@ export function describeValue(value: Any, isKey = false): string {
   const object: Any = value;
   const items: string[] = [];
   if (value instanceof Date) items.push(String(value.getTime()));
+  else if (temporalTypeOf(value) !== undefined) items.push(temporalKey(value));
   else if (value instanceof Set) for (const item of value) items.push(describeValue(item, isKey));
   else if (isIndexed(value))
     for (let i = 0; i < object.length; i++) items.push(i in value ? describeValue(object[i], isKey) : "hole");
@@ -33,7 +35,7 @@ export function describeValue(value: Any, isKey = false): string {
  * values that Volley may reject.
  */
 export function copyValue(value: Any, onExotic: () => void = () => undefined, copies = new Map<object, Any>()): Any {
-  if (!isObject(value)) return value;
+  if (!isObject(value) || temporalTypeOf(value) !== undefined) return value;
   if (copies.has(value)) return copies.get(value);
   let copy: Any;
   if (ArrayBuffer.isView(value)) copy = (value as Uint8Array).slice();

@@ -4,6 +4,8 @@
  * same format.
  */
 
+import { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
+
 export type Encoded = string | number | boolean | null | readonly Encoded[] | { readonly [name: string]: Encoded };
 
 const NEAR = 1e-9;
@@ -20,7 +22,7 @@ export function encode(value: unknown): Encoded {
   }
   if (value instanceof Map) return { $: "Map", v: sortedByJson([...value].map(encode)) };
   if (value instanceof Set) return { $: "Set", v: sortedByJson([...value].map(encode)) };
-  if (typeof value === "object") {
+  if (typeof value === "object" && temporalTypeOf(value) === undefined) {
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, encode(item)]));
   }
   throw new Error(`cannot encode a ${typeof value} as an answer`);

@@ -156,7 +156,7 @@ class Analyzer {
     const first = values.find((value) => typeof value === "object" && value !== null) as object;
     const prototype = Object.getPrototypeOf(first) as object | null;
     if (prototype === null) return undefined;
-    if (prototype === Date.prototype) return planDates(values, count, nulls, nullCount);
+    if (first instanceof Date) return planDates(values, count, nulls, nullCount);
     if (ArrayBuffer.isView(first)) this.#classes.onView?.(first);
     const vector = VECTORS.get(prototype);
     if (vector !== undefined) return planVectors(values, count, nulls, nullCount, prototype, vector);

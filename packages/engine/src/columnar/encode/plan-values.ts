@@ -1,5 +1,6 @@
 /** Columns of primitives and Dates. */
 
+import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
 import { someHaveHiddenProperties } from "../../lib/values/own-properties.js";
 import type { NullKind } from "../column-type.js";
 import { encodeStrings } from "../strings/utf8-encode.js";
@@ -113,7 +114,7 @@ export function planDates(
   for (let i = 0; i < count; i++) {
     const value = values[i];
     if (typeof value !== "object" || value === null) continue;
-    if (Object.getPrototypeOf(value) !== Date.prototype || Object.keys(value).length > 0) return undefined;
+    if (Object.getPrototypeOf(value) !== DATE_PROTOTYPE || Object.keys(value).length > 0) return undefined;
     const time = (value as Date).getTime();
     words[i * 2] = Number.isNaN(time) ? 0 : time | 0;
     words[i * 2 + 1] = Number.isNaN(time) ? -0x80000000 : Math.floor(time / 4294967296);

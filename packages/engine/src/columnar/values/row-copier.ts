@@ -11,6 +11,7 @@ import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { enumNameOf, shareEnumMember } from "../../lib/values/enum-members.js";
+import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isReference } from "../../lib/values/plain-object.js";
 import { RecordTest } from "../../lib/values/record-test.js";
@@ -164,10 +165,11 @@ export class RowCopier {
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (TYPED_PROTOTYPES.has(prototype) && extraKeys(value as Uint8Array).length === 0)
       return (value as Uint8Array).slice();
-    if (prototype === Date.prototype && isBare(value)) return new Date((value as Date).getTime());
+    if (prototype === DATE_PROTOTYPE && isBare(value)) return new Date((value as Date).getTime());
     if (prototype === Map.prototype && isBare(value)) return this.#toFinish(new Map(value as Map<unknown, unknown>));
     if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
     if (Array.isArray(value)) return this.#startDecoded(value);
+    if (prototype === null && JSON.isRawJSON(value)) return value;
     if (prototype === Object.prototype || prototype === null) return this.#startProperties(value, prototype);
     if (temporalTypeOf(value) !== undefined) return value;
     if (enumNameOf(value, prototype) !== undefined && !this.#ownMembers?.has(value)) return shareEnumMember(value);

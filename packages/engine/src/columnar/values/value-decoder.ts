@@ -3,12 +3,11 @@
  * by the input size.
  */
 
-// biome-ignore lint/correctness/noNodejsModules: this is a pure comparison
-import { isDeepStrictEqual } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { enumClassOf, filledFields, shareEnumMember } from "../../lib/values/enum-members.js";
 import { ownValue } from "../../lib/values/own-value.js";
+import { rowsEqual } from "../../lib/values/rows-equal.js";
 import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
 import type { ClassRegistry } from "../types.js";
 import { ByteSource } from "./byte-source.js";
@@ -267,7 +266,7 @@ export class ValueDecoder {
     if (found === undefined || !found.names.includes(name)) return copy;
     const member: object = Reflect.get(found.owner, name);
     const privates = this.#classes.privateFields?.(found.owner);
-    const isEqual = isDeepStrictEqual(copy, member) && isDeepStrictEqual(privates?.read(copy), privates?.read(member));
+    const isEqual = rowsEqual(copy, member) && rowsEqual(privates?.read(copy), privates?.read(member));
     const isMerged = isEqual || mergeLazyFields(copy, member);
     if (!isMerged) {
       this.#unmatched.push([index, member]);
@@ -413,7 +412,7 @@ export class ValueDecoder {
 function mergeLazyFields(copy: object, member: object): boolean {
   const keys = filledFields(copy);
   const filled = new Set(filledFields(member));
-  const differs = (key: string) => filled.has(key) && !isDeepStrictEqual(ownValue(copy, key), ownValue(member, key));
+  const differs = (key: string) => filled.has(key) && !rowsEqual(ownValue(copy, key), ownValue(member, key));
   if (!hasOnlyProperties(member) || keys.some(differs)) return false;
   for (const key of keys.filter((key) => !filled.has(key))) {
     const isDefined = Reflect.defineProperty(member, key, { ...Object.getOwnPropertyDescriptor(copy, key) });

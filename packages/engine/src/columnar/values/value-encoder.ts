@@ -7,6 +7,7 @@ import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { INT32_MAX } from "../../lib/math/int32.js";
 import { enumNameOf } from "../../lib/values/enum-members.js";
+import { DATE_PROTOTYPE, isFakeDate } from "../../lib/values/fake-dates.js";
 import {
   extraKeys,
   hasHiddenProperties,
@@ -190,6 +191,11 @@ export class ValueEncoder {
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (prototype === Object.prototype) return this.#properties(TAG.OBJECT, value);
     if (Array.isArray(value)) return this.#array(value, prototype);
+    if (prototype === null && JSON.isRawJSON(value))
+      throw notTransferable(
+        "a result of JSON.rawJSON",
+        "keep its text in a string, and call JSON.rawJSON just before saveAsJsonFile",
+      );
     if (prototype === null) return this.#properties(TAG.BARE_OBJECT, value);
     if (this.#builtin(value, prototype)) return;
     if (isPlainObject(value)) return this.#properties(TAG.OBJECT, value);
@@ -332,7 +338,8 @@ export class ValueEncoder {
   }
 
   #date(value: Date, prototype: object): void {
-    this.#extra(value, prototype, Date.prototype);
+    if (isFakeDate(value)) this.#extra(value, DATE_PROTOTYPE, DATE_PROTOTYPE, Object.keys(value));
+    else this.#extra(value, prototype, DATE_PROTOTYPE);
     this.sink.byte(TAG.DATE);
     this.sink.double(Date.prototype.getTime.call(value));
   }

@@ -91,4 +91,5 @@ export const ERROR_CLASSES: readonly ErrorConstructor[] = [
   TypeError,
   URIError,
   AggregateError as unknown as ErrorConstructor,
+  SuppressedError as unknown as ErrorConstructor,
 ];

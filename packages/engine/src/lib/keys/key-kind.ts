@@ -33,6 +33,7 @@ export function hashedKind(value: object, depth: number): CompositeKind {
   if (isDate(value)) return "date";
   if (isBytes(value)) return "bytes";
   if (temporalTypeOf(value) !== undefined) return "temporal";
+  if (JSON.isRawJSON(value)) throw unsupportedKey("a result of JSON.rawJSON");
   const name: unknown = value.constructor?.name;
   const what = `an instance of ${typeof name === "string" && name !== "" ? name : "a class without a name"}`;
   throw unsupportedKey(

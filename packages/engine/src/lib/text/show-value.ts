@@ -67,6 +67,7 @@ function describeObject(value: object, depth: number, style: Style): string {
   if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
   const temporalType = temporalTypeOf(value);
   if (temporalType !== undefined) return `Temporal.${temporalType} ${value}`;
+  if (JSON.isRawJSON(value)) return `JSON.rawJSON(${JSON.stringify(JSON.stringify(value))})`;
   if (value instanceof RegExp) return RegExp.prototype.toString.call(value);
   if (depth >= DEPTH_MAX) return Array.isArray(value) ? "[…]" : "{…}";
   if (ArrayBuffer.isView(value))

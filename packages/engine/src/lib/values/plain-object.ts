@@ -1,7 +1,9 @@
 /** Whether the value was created by an object literal, in any realm, or by `Object.create(null)`. */
 export function isPlainObject(value: object): value is Record<string, unknown> {
   const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype === Object.prototype || prototype === null) return true;
+  if (prototype === Object.prototype) return true;
+  // A result of `JSON.rawJSON` has no prototype either, but a copy of its one property would no longer be raw.
+  if (prototype === null) return !JSON.isRawJSON(value);
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, "isPrototypeOf");
 }
 

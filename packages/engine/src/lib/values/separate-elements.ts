@@ -1,4 +1,5 @@
 import { membersOf } from "./captured-objects.js";
+import { DATE_PROTOTYPE, isFakeDate } from "./fake-dates.js";
 import { isPlainObject, isReference } from "./plain-object.js";
 
 /** Searching this many values takes about a tenth of a second. */
@@ -46,5 +47,5 @@ function overlap(views: ArrayBufferView[]): boolean {
 /** An instance of another class may have members that cannot be seen. */
 function isData(value: object): boolean {
   if (Array.isArray(value) || isPlainObject(value) || ArrayBuffer.isView(value)) return true;
-  return [Date, Map, Set].some(({ prototype }) => Object.getPrototypeOf(value) === prototype);
+  return isFakeDate(value) || [DATE_PROTOTYPE, Map.prototype, Set.prototype].includes(Object.getPrototypeOf(value));
 }

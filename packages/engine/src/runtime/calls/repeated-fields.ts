@@ -5,6 +5,8 @@
 
 import { VolleyError } from "../../lib/errors.js";
 import { hashKey } from "../../lib/keys/hash.js";
+import { isObject } from "../../lib/values/plain-object.js";
+import { temporalKey, temporalTypeOf } from "../../lib/values/temporal.js";
 
 /** A field's name, and the hash of its name and value. These are stored with results, so the hash must not change. */
 export type FieldHash = readonly [name: string, hash: number];
@@ -21,15 +23,22 @@ export function fieldsOf(root: unknown): Map<number, string> {
   const hashToName = new Map<number, string>();
   const found: [name: string, value: unknown, depth: number][] = [["", root, 0]];
   for (const [name, value, depth] of found) {
-    if (typeof value !== "object" || value === null || value instanceof Date) {
-      const text = `${name}\0${typeof value}\0${String(value instanceof Date ? value.getTime() : value)}`;
-      if (depth > 0 && value !== undefined) hashToName.set(hashKey(text), name);
-    } else if (depth < DEPTH_MAX && !isVector(value)) {
+    const text = scalarText(value);
+    if (text !== undefined) {
+      if (depth > 0 && value !== undefined) hashToName.set(hashKey(`${name}\0${typeof value}\0${text}`), name);
+    } else if (depth < DEPTH_MAX && isObject(value) && !isVector(value)) {
       for (const [key, item] of Object.entries(value).slice(0, Math.max(0, FIELDS_MAX - found.length)))
         found.push([Array.isArray(value) ? `${name}[${key}]` : key, item, depth + 1]);
     }
   }
   return hashToName;
+}
+
+/** Returns undefined for a value that consists of fields. */
+function scalarText(value: unknown): string | undefined {
+  if (!isObject(value)) return String(value);
+  if (value instanceof Date) return String(value.getTime());
+  return temporalTypeOf(value) === undefined ? undefined : temporalKey(value);
 }
 
 function isVector(value: object): boolean {

@@ -5,6 +5,7 @@ import { encodeRows } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { isLeaf } from "../../columnar/values/encoded-kinds.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
+import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isPlainObject } from "../../lib/values/plain-object.js";
 import { isSparseArray } from "../../lib/values/sparse-arrays.js";
@@ -62,7 +63,7 @@ function isSimple(value: unknown, seen: Set<object>): boolean {
     );
   if (prototype === Set.prototype)
     return hasNoProperties(value) && [...(value as Set<unknown>)].every((item) => isSimple(item, seen));
-  if (prototype === Date.prototype) return hasNoProperties(value);
+  if (prototype === DATE_PROTOTYPE) return hasNoProperties(value);
   if (!isPlainObject(value) || prototype !== Object.prototype) return false;
   return Object.values(Object.getOwnPropertyDescriptors(value)).every(
     (property) => property.enumerable === true && "value" in property && isSimple(property.value, seen),

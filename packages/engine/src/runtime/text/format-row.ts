@@ -62,6 +62,7 @@ function convertObject(key: string, value: object): unknown {
     rejectSymbolKeys(key, value);
     return value;
   }
+  if (JSON.isRawJSON(value)) return value;
   if (value instanceof Set || value instanceof Map) {
     rejectNamedProperties(key, value);
     return Array.from(value as Iterable<unknown>);
@@ -84,7 +85,8 @@ function convertObject(key: string, value: object): unknown {
 /** An Error's standard properties are not enumerable, so JSON would omit them. */
 function errorFields(error: Error): object {
   const { name, message, cause, errors } = error as AggregateError;
-  return Object.assign({ name, message, cause, errors }, error);
+  const parts = error instanceof SuppressedError ? { error: error.error, suppressed: error.suppressed } : {};
+  return Object.assign({ name, message, cause, errors }, parts, error);
 }
 
 /** For collections that are written as JSON arrays. Index keys are enumerated first, so the last key decides. */
