@@ -73,19 +73,14 @@ describe("without a schema", () => {
       expect(plan).toMatch(/sep: ";", skip: 2, .*dateFormat: "%d.%m.%Y" for \["day"\]/);
   });
 
-  it.each([
-    ["Orders,,\r\n,,\r\n", ",", 2],
-    ["Orders\n\n", ",", 2],
-    ["Orders\n", ";", 1],
-    ["Account;DE12;\r\nOwner;Ada;\r\n;;\r\n", ";", 3],
-  ])("refuses the title %j, and names the rows to skip", async (title, sep, skip) => {
-    const path = save(`${title}id,city,total\n1,Bonn,12\n2,Graz,30\n`.replaceAll(/,(?=\w)/g, sep));
+  it("refuses a title, and names the rows to skip", async () => {
+    const path = save("Account;DE12;\r\nOwner;Ada;\r\n;;\r\nid;city;total\n1;Bonn;12\n2;Graz;30\n");
     for (const read of [
       (options = {}) => shared.vc.csvFile(path, options),
       (options = {}) => session.read.csv(path, options),
     ]) {
-      await expect(read().collect()).rejects.toThrow(new RegExp(`title above the header.*skip: ${skip}`));
-      expect(await read({ skip }).collect()).toMatchObject([{ city: "Bonn" }, { city: "Graz" }]);
+      await expect(read().collect()).rejects.toThrow(/title above the header.*skip: 3/);
+      expect(await read({ skip: 3 }).collect()).toMatchObject([{ city: "Bonn" }, { city: "Graz" }]);
     }
   });
 

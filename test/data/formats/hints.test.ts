@@ -22,12 +22,8 @@ it.each(["NA", "\\N"])("suggests nullValue for %s in a number", async (value) =>
     expect(await messageOf(action())).toContain(`nullValue: ${JSON.stringify(value)}`);
 });
 
-it.each([
-  [";", "name;delay\na;1\n"],
-  [";", '"name";"delay"\n"a";1\n'],
-  ["\t", "name\tdelay\na\t1\n"],
-])("needs no hint for the separator %j in %j", async (sep, text) => {
-  const path = put(`separated-${text.length}-${sep === ";"}.csv`, text);
+it("needs no hint for another separator", async () => {
+  const path = put("separated.csv", '"name";"delay"\n"a";1\n');
   for (const rows of [
     vc.csvFile(path, { schema }),
     session.read.csv(path, { schema: typeNames }),

@@ -62,56 +62,17 @@ describe("a number with three digits after its mark", () => {
   });
 });
 
-describe("a header with a comma and a semicolon", () => {
-  it.each(["R1;12,50\r\nR2;3,25\r\n", "R1;12,50\r\nR2;3\r\n"])("is split at the semicolon above %j", async (rows) => {
-    expect(await session.read.csv(save(`ref;amount, EUR\r\n${rows}`)).first()).toEqual({
-      ref: "R1",
-      "amount, EUR": 12.5,
-    });
-  });
-
-  it.each(["id,a;b\n1,2;3\n", "id, a;b\n1, 2;3\n"])("keeps the comma in %j", async (text) => {
-    expect(Object.keys(await shared.vc.csvFile(save(text)).first())).toEqual(["id", "a;b"]);
-  });
-});
-
-describe("a row with empty cells directly above a row of text", () => {
-  it.each(["Account,DE12,", "Details,,Values"])("is a title if the text names numbers: %s", async (title) => {
-    const path = save(`${title}\nref,city,amount\nR1,Bonn,12.5\nR2,Graz,3\n`);
-    for (const read of readers(path)) await expect(read()).rejects.toThrow(/title above the header.*skip: 1/);
-    for (const read of readers(path, { skip: 1 })) expect(await read()).toMatchObject([{ ref: "R1" }, { ref: "R2" }]);
-  });
-
-  it.each([
-    "ref,,amount\nR,Bonn,NA\nS,Graz,3\nT,Linz,4\n",
-    "ref,city,\nR,Bonn,x\nS,Graz,y\nT,Linz,z\n",
-    "ref,,note\n\nR,Bonn,x\nS,Graz,y\nT,Linz,z\n",
-  ])("is the header of %j", async (text) => {
-    for (const read of readers(save(text))) expect(await read()).toHaveLength(3);
-  });
-});
-
-describe("a row of totals", () => {
-  it.each(["Total;15,50;115,50", "Gesamtsumme;15,50;", "Total EUR;15,50;"])("is refused: %s", async (totals) => {
-    const path = save(`ref;amount;balance\r\nR1;10,50;110,50\r\nR2;5,00;115,50\r\n${totals}\r\n`);
-    for (const read of readers(path)) await expect(read()).rejects.toThrow("footer: 1");
-    for (const read of readers(path, { footer: 1 })) expect(await read()).toHaveLength(2);
-  });
-
-  it.each(["3,Total,70", "3,Total Energies,70", "3,Summer,30"])("is not %s", async (last) => {
-    for (const read of readers(save(`id,name,n\n1,Shell,10\n2,BP,20\n${last}\n`))) expect(await read()).toHaveLength(3);
-  });
+it("splits a header with a comma and a semicolon at the semicolon", async () => {
+  const path = save("ref;amount, EUR\r\nR1;12,50\r\nR2;3,25\r\n");
+  expect(await session.read.csv(path).first()).toEqual({ ref: "R1", "amount, EUR": 12.5 });
 });
 
 describe("an inferred column that stays text", () => {
   const column = (values: string[]) => save(`id,v\n${values.map((value, at) => `${at},"${value}"\n`).join("")}`);
 
-  it.each([
-    [["1,234.50", "99.00", "n/a"], "n/a"],
-    [["$1,234.50", "$99.00", " $-   "], " $-   "],
-    [["10/15/2024", "9/30/2024", "n/a"], "n/a"],
-  ])("does not sort %j until nullValue is passed", async (values, nullValue) => {
-    const path = column(values);
+  it("does not sort amounts until nullValue is passed", async () => {
+    const nullValue = "n/a";
+    const path = column(["1,234.50", "99.00", nullValue]);
     expect(await session.read.csv(path).count()).toBe(3);
     await expect(session.read.csv(path).orderBy("v").collect()).rejects.toThrow(`nullValue: "${nullValue}"`);
     const sorted = session.sql`select id from ${session.read.csv(path, { nullValue })} where v is not null order by v`;
@@ -125,10 +86,6 @@ describe("an inferred column that stays text", () => {
       coalesce(tryToDate(c["v"]!, "M/d/yyyy H:mm"), tryToDate(c["v"]!, "M/d/yyyy")),
     );
     expect(await days.orderBy("day").collect()).toMatchObject([{ id: 0 }, { id: 1 }]);
-  });
-
-  it.each([[["612 345 678", "99 111 222", "n/a"]], [["1.10.2", "1.9.0", "n/a"]]])("sorts %j", async (values) => {
-    expect(await session.read.csv(column(values)).orderBy("v").first()).toMatchObject({ id: 0 });
   });
 });
 

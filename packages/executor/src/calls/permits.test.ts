@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import type { AskDriver } from "./ask-driver.js";
-import { waitForPermit } from "./permits.js";
+import { startWhenBooked, waitForPermit } from "./permits.js";
 
 it("holds the limit in every window although timers, replies and calls are late", () => {
   let nowMs = 0;
@@ -66,4 +66,29 @@ it("gives up the permits that it holds when another slot has paused the limit", 
     timer!.run();
   }
   expect(times.filter((atMs) => atMs < pausedUntilMs)).toEqual([times[0]]);
+});
+
+it.each([
+  ["starts at its moment", [50], 0, 50],
+  ["books again if its moment falls into a pause", [1000, 3000], 2000, 3000],
+  ["books again if it has missed its moment", [-100, 30], 0, 30],
+])("a call with a weight %s", async (_, moments, pausedUntilMs, startMs) => {
+  const originMs = 2e9;
+  let nowMs = originMs;
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  onTestFinished(() => void vi.restoreAllMocks());
+  const booked = [];
+  const ask = ({ op, uses }) => {
+    if (op === "book") booked.push(uses);
+    return { nowMs, timesMs: [originMs + (op === "book" ? moments[booked.length - 1] : pausedUntilMs)] };
+  };
+  const starts = [];
+  const use = { limitId: 2, calls: 100, perMs: 1000, weight: 60 };
+  await startWhenBooked(
+    [use],
+    ask,
+    async (ms) => void (nowMs += ms),
+    () => starts.push(nowMs - originMs),
+  );
+  expect([starts, booked]).toEqual([[startMs], moments.map(() => [{ ...use, perMs: 1050 }])]);
 });

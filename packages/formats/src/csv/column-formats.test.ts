@@ -1,0 +1,43 @@
+import { expect, it } from "vitest";
+import { findFormats } from "./column-formats.js";
+
+const DOUBT = "doubt";
+
+// Each column is its values, separated by bars. The result is the decimal mark or the date format of the first column.
+it.each([
+  [",", ["1.200|45.125"], undefined],
+  [",", ["1,234|5"], "."],
+  [",", ["$1,234.50|$9.00"], "."],
+  [",", ["12,5|9,25"], DOUBT],
+  [";", ["12,5|9,25"], ","],
+  [";", ["1,234|5"], DOUBT],
+  [";", ["1,234|5", "0.5|2.25"], "."],
+  [";", ["1.200|7", "12,5|3,25"], ","],
+  [";", ["1.200|7", "12,5", "0.5"], DOUBT],
+  [";", ["1.234,50|2,00", "0.5"], ","],
+  [",", ["1.200.300|2.100.100"], undefined],
+  [",", ["612 345 678"], undefined],
+  [",", ["1,2,3|4,5"], undefined],
+  [",", ["2026-01-05"], undefined],
+  [",", ["03/04/2026|13/04/2026"], "%d/%m/%Y"],
+  [",", ["03/04/2026|04/13/2026"], "%m/%d/%Y"],
+  [",", ["03/04/2026"], DOUBT],
+  [",", ["03/04/2026", "04/13/2026 10:00"], "%m/%d/%Y"],
+  [",", ["03/04/2026", "04/13/2026", "13/04/2026"], DOUBT],
+  [",", ["13/04/2026|04/13/2026"], undefined],
+  [",", ["5 May 2026"], "%d %b %Y"],
+])("between %j, the first of the columns %j has the format %s", (sep, columns, expected) => {
+  const sampled = columns.map((values, at) => ({ name: String(at), values: values.split("|"), kind: undefined }));
+  const found = findFormats(sampled, sep, {}).get("0");
+  expect(found?.doubt ? DOUBT : (found?.format.decimal ?? found?.format)).toBe(expected);
+});
+
+it("an option, a declared type or an earlier file settles a format", () => {
+  const find = (values, kind, options, known) =>
+    findFormats([{ name: "a", values, kind }], ";", options, known).get("a");
+  expect(find(["1,234"], undefined, { decimal: "," }).format.decimal).toBe(",");
+  expect(find(["03/04/2026"], "date", { dateFormat: "%-m/%-d/%Y" })).toEqual({ format: "%m/%d/%Y" });
+  expect(find(["late", "13/04/2026"], "date", {})).toEqual({ format: "%d/%m/%Y" });
+  expect(find(["n/a", "12,5"], "number", {}).format.decimal).toBe(",");
+  expect(find(["03/04/2026"], "date", {}, new Map([["a", "%d/%m/%Y"]]))).toEqual({ format: "%d/%m/%Y" });
+});
