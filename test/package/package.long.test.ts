@@ -85,7 +85,7 @@ describe("volley, packed and installed into an empty directory", () => {
   });
 
   it("says on Node 22 which version it needs", { timeout: INSTALL_TIMEOUT_MS }, async () => {
-    const sentence = /Volley needs Node 26\.15 or later, but this is Node 22\.[\d.]+\n/;
+    const sentence = /Volley needs Node 26\.15 or later, but this is Node 22\.\d+\.\d+\./;
     const programs = [["module.mjs"], ["common.cjs"], [join(installed, "bin/volley.js"), "--help"]];
     const scripts = [[join(ROOT, "scripts/start.mjs")], [join(ROOT, "scripts/run-tool.mjs"), "vitest", "run"]];
     for (const args of [...programs, ...scripts])
