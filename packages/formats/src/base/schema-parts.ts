@@ -18,7 +18,7 @@ export function schemasIn(root: ZodSchema): ZodSchema[] {
   const found = new Set([root]);
   for (const { _zod } of found) {
     const { def } = _zod;
-    const { innerType, out, element, keyType, valueType, left, right, items, options, catchall } = def;
+    const { innerType, out, element, keyType, valueType, left, right, items, rest, options, catchall } = def;
     const fields = def.type === "object" ? Object.values(def.shape) : [];
     const children = [
       fields,
@@ -31,6 +31,7 @@ export function schemasIn(root: ZodSchema): ZodSchema[] {
       left,
       right,
       items,
+      rest,
       options,
       catchall,
     ];
