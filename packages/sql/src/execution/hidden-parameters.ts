@@ -16,6 +16,8 @@ export function scalarsOf(value: unknown): (string | number | bigint)[] {
 export function constantsHider(strings: ReadonlySet<string>, parameters: readonly unknown[]): (plan: string) => string {
   if (parameters.length === 0) return (plan) => plan;
   const numbers = new Set(parameters.flatMap(scalarsOf).map((value) => Math.abs(Number(value))));
+  // Other text gives NaN, and so would every quoted name.
+  numbers.delete(Number.NaN);
   const isHidden = (literal: string) =>
     literal.startsWith("'") ? !strings.has(literal) : numbers.has(Number(literal));
   return (plan) => plan.replace(LITERAL, (literal) => (isHidden(literal) ? "?" : literal));
