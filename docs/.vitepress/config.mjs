@@ -15,6 +15,7 @@ const SECTIONS = {
     "guide/README",
     "guide/getting-started",
     "guide/from-a-loop",
+    "guide/summaries",
     "guide/from-spark",
     "guide/spark-differences",
     "guide/troubleshooting",

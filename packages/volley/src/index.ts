@@ -58,6 +58,7 @@ export { RDD } from "@volley/engine/rdd/rdd.js";
 export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
 export type { ActionOptions, DurableOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
+export type { Aggregate, Summarizer, Summary } from "@volley/engine/rdd/summarizer.js";
 export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 export type { VectorBlock } from "@volley/engine/runtime/rows/vector-packer.js";
 export type { Resource } from "@volley/engine/runtime/slot/resource.js";

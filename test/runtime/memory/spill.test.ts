@@ -40,6 +40,26 @@ it("reduceByKey and groupByKey over more keys than fit", async () => {
   expect(spilled).toBeGreaterThan(1 << 20);
 });
 
+it("summarizeByKey over more keys than fit keeps the order of the rows", async () => {
+  const keys = ROWS / 15;
+  const spilled = await spilledBy(async () => {
+    const summaries = vc
+      .range(0, keys * 4, 1, 2)
+      .keyBy((x) => x % keys)
+      .summarizeByKey((s) => ({
+        last: s.last(),
+        all: s.list(),
+        tied: s.top(3, () => 0),
+        days: s.countDistinct((x) => new Date(x % (2 * keys))),
+      }));
+    const fromKey = summaries.map(([key, { last, all, tied, days }]) => {
+      return `${[last, ...all, ...tied].map((x) => (x - key) / keys)} ${days}`;
+    });
+    expect(await fromKey.countByValue()).toEqual(new Map([["3,0,1,2,3,0,1,2 2", keys]]));
+  });
+  expect(spilled).toBeGreaterThan(1 << 20);
+});
+
 it("reduceByKey and sortByKey over more byte keys than fit", async () => {
   const keys = ROWS / 5;
   const spilled = await spilledBy(async () => {

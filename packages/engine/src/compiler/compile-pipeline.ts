@@ -325,7 +325,10 @@ class PipelineCompiler {
     for (const node of operators) {
       const ir = new PipelineStepBuilder(context, node);
       const operator = operatorOf(node);
-      row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
+      row =
+        "lower" in operator
+          ? operator.lower(ir, row, node.params)
+          : ir.custom(this.#customSteps.get(node) as RowFragments, row);
       row = withCopies(ir, node, row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;

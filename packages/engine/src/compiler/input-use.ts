@@ -20,7 +20,7 @@ type Describe = CompilerOptions["describe"];
 export function useOfInput(node: RddNode, input: number, use: Use, describe: Describe): Use {
   const operator = operatorOf(node);
   if (operator.shape === "alias") return use;
-  if ("lower" in operator) return useOfSteps(node, operator.lower, use, describe);
+  if ("lower" in operator) return useOfSteps(node, (ir, row) => operator.lower(ir, row, node.params), use, describe);
   return operator.useOfInput?.(use, input) ?? ESCAPES;
 }
 

@@ -102,7 +102,7 @@ export interface SourceOperator<P> extends Producer<P> {
 export interface LoweredRowOperator<P> extends Producer<P> {
   readonly shape: "row";
   /** Appends the steps for one row, and returns the row that is passed on. */
-  lower(ir: StepBuilder, row: Expression): Expression;
+  lower(ir: StepBuilder, row: Expression, params: P): Expression;
 }
 
 /** A row operator that writes its own code. It always receives the complete row. */

@@ -6,6 +6,8 @@ import { onDriver } from "../lineage/on-driver.js";
 import { aggregate } from "../operators/actions/aggregate.js";
 import { countByValue } from "../operators/actions/count-by-key.js";
 import { reduce } from "../operators/actions/reduce.js";
+import { summarize, summaryOf } from "../operators/actions/summarize.js";
+import { selectValues } from "../operators/narrow/select-values.js";
 import {
   rejectIndexParameter,
   requireActionOptions,
@@ -20,10 +22,31 @@ import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
 import type { Loose, LooseRows, LooseZero, Row } from "./row-types.js";
+import { type Aggregate, describeSummary, type Summarizer, type Summary } from "./summarizer.js";
 
 type Merge = (a: never, b: never) => unknown;
 
 export abstract class Aggregating<T> extends RddBase {
+  /**
+   * Computes counts, sums, means, quantiles, top rows and other aggregates of all rows in one pass. `describe` runs once, on
+   * the driver, and names the fields of the result. See docs/guide/summaries.md. Not in Spark.
+   *
+   * @example await numbers.summarize((s) => ({ n: s.count(), mean: s.mean(), p90: s.quantile(0.9) }))
+   * @throws NOT_A_NUMBER if an aggregate of numbers receives text, or a bigint that a number cannot hold exactly
+   */
+  async summarize<S extends Record<string, Aggregate<unknown>>>(
+    describe: (s: Summarizer<T>) => S,
+    options?: ActionOptions,
+  ): Promise<Summary<S>> {
+    const { fields, selectors } = describeSummary(describe, "summarize");
+    requireActionOptions(options, "summarize");
+    const site = new CallSite("summarize");
+    const { jobs, lineage } = this.services;
+    const node = selectValues(lineage.nodeFactoryAt(site), this.node, { selectors, isKeyed: false });
+    const states = concat<unknown[]>(await jobs.runJob({ node, sink: summarize(fields), site, options }));
+    return checkedAt(site, () => summaryOf(fields, states)) as Summary<S>;
+  }
+
   /**
    * Reduces the rows with `f`, which should be associative. Each partition is reduced on its executor, and the results
    * are then merged in partition order.

@@ -1,8 +1,10 @@
 /** Key-value transformations that group or aggregate the values of each key. */
 
 import { CallSite } from "../lib/call-sites/call-site.js";
+import { selectValues } from "../operators/narrow/select-values.js";
 import { combineByKey } from "../operators/shuffle/combine-by-key.js";
 import { groupByKey } from "../operators/shuffle/group-by-key.js";
+import { summarizeByKey } from "../operators/shuffle/summarize-by-key.js";
 import { rejectIndexParameter, requireBoolean, requireFunction } from "./arguments.js";
 import { type Partitioning, partitionerFor } from "./default-partitioner.js";
 import { checkCounting } from "./merge-checks.js";
@@ -10,10 +12,32 @@ import { ownZero } from "./own-zero.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { KeyOf, Loose, LooseValues, LooseZero, PairsOnly, Row, ValueOf } from "./row-types.js";
+import { type Aggregate, describeSummary, type Summarizer, type Summary } from "./summarizer.js";
 
 type Merge = (a: never, b: never) => unknown;
 
 export abstract class Combining<T> extends RddBase {
+  /**
+   * Computes counts, sums, means, quantiles, top rows and other aggregates of each key's values in one pass, and returns
+   * `[key, summary]` pairs. `describe` runs once, on the driver, and names the fields of a summary. Values are combined on
+   * the map side first. See docs/guide/summaries.md. Not in Spark.
+   *
+   * @param by the number of partitions, or a Partitioner; defaults to this RDD's partitioner or number of partitions
+   * @example pairs.summarizeByKey((s) => ({ n: s.count(), median: s.quantile(0.5), largest: s.top(3) }))
+   * @throws NOT_A_PAIR, NOT_A_NUMBER, UNSUPPORTED_KEY (from the task)
+   */
+  summarizeByKey<S extends Record<string, Aggregate<unknown>>>(
+    this: PairsOnly<T>,
+    describe: (s: Summarizer<ValueOf<T>, never>) => S,
+    by?: Partitioning,
+  ): RDD<[KeyOf<T>, Summary<S>]> {
+    const { fields, selectors } = describeSummary(describe, "summarizeByKey");
+    const partitioner = partitionerFor([baseOf(this)], by, "summarizeByKey");
+    return derive(this, new CallSite("summarizeByKey"), (make, parent) =>
+      summarizeByKey(make, selectValues(make, parent, { selectors, isKeyed: true }), { fields, partitioner }),
+    );
+  }
+
   /**
    * Merges the values of each key with `f`, which should be associative, and returns `[key, value]` pairs. Values are
    * combined on the map side first, so a map task sends one value per key. There is no shuffle if the RDD is already
@@ -46,7 +70,7 @@ export abstract class Combining<T> extends RddBase {
 
   /**
    * Groups the values of each key into one array and returns `[key, values]` pairs. This shuffles every row and holds
-   * all values of a key in memory, so prefer `reduceByKey` or `aggregateByKey` for aggregations.
+   * all values of a key in memory, so prefer `summarizeByKey` or `reduceByKey` for aggregations.
    *
    * @example vc.parallelize([["a", 1], ["b", 2], ["a", 3]]).groupByKey() // ["a", [1, 3]], ["b", [2]]
    * @see Spark's PairRDDFunctions.groupByKey

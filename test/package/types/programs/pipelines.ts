@@ -4,6 +4,36 @@ import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { expectType } from "./expect-type.js";
 import type { Sources } from "./sources.js";
 
+export async function summaries(vc: Sources): Promise<void> {
+  type Flight = { carrier: string; delay: number | null; miles: number; id: bigint; at: Date; plane?: string };
+  const flights = vc.parallelize<Flight>([]);
+  const carriers = flights
+    .keyBy((f) => f.carrier)
+    .summarizeByKey((s) => ({
+      n: s.count(),
+      delay: s.mean((f) => f.delay),
+      p90: s.quantile(0.9, (f) => f.miles),
+      spread: s.sampleStdev((f) => f.miles),
+      id: s.max((f) => f.id),
+      since: s.min((f) => f.at),
+      plane: s.last((f) => f.plane),
+      planes: s.list((f) => f.plane),
+      first: s.first(),
+      worst: s.top(3, (f) => f.delay),
+    }));
+  type Numbers = { n: number; delay: number | null; p90: number; spread: number | null; id: number };
+  type Others = { since: Date; plane: string | null; planes: string[]; first: Flight; worst: Flight[] };
+  expectType<[string, { [Name in keyof (Numbers & Others)]: (Numbers & Others)[Name] }]>().of(await carriers.first());
+
+  // Without a key there may be no rows.
+  const totals = await vc.parallelize([1]).summarize((s) => ({ sum: s.sum(), mean: s.mean(), max: s.max() }));
+  expectType<{ sum: number; mean: number | null; max: number | null }>().of(totals);
+  // @ts-expect-error text is no number
+  await flights.summarize((s) => ({ sum: s.sum((f) => f.carrier) }));
+  // @ts-expect-error the rows are not pairs
+  flights.summarizeByKey((s) => ({ n: s.count() }));
+}
+
 export async function pipelines(vc: Sources): Promise<void> {
   const words = vc.textFile("a").flatMap((line) => line.split(" "));
   expectType<RDD<string>>().of(words);

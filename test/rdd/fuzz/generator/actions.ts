@@ -4,7 +4,7 @@ import { cache, chain, computedOnce, type Dataset, filter, map, mapTo, prepared,
 import type { Functions } from "./functions.ts";
 import { mergeFunction, zeroOf } from "./merges.ts";
 import { aggregateShape, keyShape, NUMBER, type Shape, STRING, termsIn, tuple } from "./shapes.ts";
-import { aggregation, combine, distinct, group, maxBy, sortIntoOne } from "./shuffle-steps.ts";
+import { aggregation, combine, distinct, group, maxBy, sortIntoOne, summary } from "./shuffle-steps.ts";
 
 /** Any function of two aggregates. It need not be associative, so it is only used on sequential rows. */
 function arbitraryMerge(f: Functions, shape: Shape): string {
@@ -38,6 +38,12 @@ function orderIndependent(f: Functions, rdd: Dataset): string {
       ),
     () => chain(of(aggregate), `fold(${zeroOf(aggregate)}, ${mergeFunction(choices, aggregate, true)})`),
     () => chain(rdd.code, `${choices.pick("aggregate", "treeAggregate")}(${aggregation(f, rdd.shape, aggregate)})`),
+    () => {
+      const rows = choices.oneIn(2) ? cache(f, rdd) : rdd;
+      f.boundary();
+      const { describe, digest } = summary(f, rows);
+      return chain(rows.code, `summarize(${describe})`, `then(${digest})`);
+    },
     () => {
       const { rank } = maxBy(f, rdd.shape);
       const key = `(row) => ${rank("row")}`;

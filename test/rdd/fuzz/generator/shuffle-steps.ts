@@ -37,6 +37,40 @@ export function maxBy(f: Functions, shape: Shape): { keep: string; rank: (row: s
   return { keep: `(a, b) => (${rank("a")} ${f.choices.pick(">", ">=")} ${rank("b")} ? a : b)`, rank };
 }
 
+/** The argument of `summarize` and `summarizeByKey`, and a function that turns its result into a tuple of two numbers. */
+export function summary(f: Functions, { shape, isSequential }: Dataset): { describe: string; digest: string } {
+  const { choices } = f;
+  const select = (to: Shape) => f.unary(pure(shape), to);
+  const number = () => select(choices.oneIn(3) ? { kind: "nullable", of: NUMBER } : NUMBER);
+  // Each field comes with code for a multiple of 0.5 that does not depend on the order of the rows, unless that is specified.
+  const field = () =>
+    choices.oneOf<[string, string]>(
+      () => ["count()", "$"],
+      () => [`${choices.pick("count", "sum", "min", "max")}(${number()})`, "($ ?? -1)"],
+      () => [`${choices.pick("mean(", "quantile(0.5, ")}${number()})`, "Math.floor(($ ?? -1) * 4)"],
+      () => [`countDistinct(${select(choices.pick(NUMBER, STRING, tuple(NUMBER, STRING)))})`, "$"],
+      () => [`list(${number()})`, `$.reduce((a, b) => ${isSequential ? "b - a" : "a + b"}, 0)`],
+      () => [`${choices.pick("first", "last")}(${number()})`, isSequential ? "($ ?? -1)" : "+($ === null)"],
+      () => {
+        const rank = maxBy(f, shape).rank("row");
+        return [`top(2, (row) => ${rank})`, `$.reduce((sum, row) => sum + (${rank}), 0)`];
+      },
+    );
+  const fields = [choices.group(field), choices.group(field)];
+  return {
+    describe: `(s) => ({ ${fields.map(([call], at) => `f${at}: s.${call}`).join(", ")} })`,
+    digest: `(summary) => [${fields.map(([, code], at) => code.replace("$", `summary.f${at}`)).join(", ")}]`,
+  };
+}
+
+const summarize: Step = (f, rdd) => {
+  const key = keyShape(f.choices);
+  const value = derivedShape(f, rdd.shape);
+  const pairs = prepared(f, rdd, tuple(key, value));
+  const { describe, digest } = summary(f, { ...pairs, shape: value });
+  return shuffled(pairs, tuple(key, tuple(NUMBER, NUMBER)), `summarizeByKey(${describe})`, `mapValues(${digest})`);
+};
+
 function combinedBy(f: Functions, rdd: Dataset, key: Shape): [pairs: Dataset, value: Shape] {
   const { choices } = f;
   const aggregate = choices.group(() => aggregateShape(choices));
@@ -133,6 +167,6 @@ export const statefulJoin: Step = (f, rdd) => {
 };
 
 export const SHUFFLE_STEPS: readonly Step[] = [
-  ...[combine, combine, combine, combine, group, group, group, distinct],
+  ...[combine, combine, combine, combine, group, group, group, distinct, summarize, summarize],
   ...[reorder, reorder, sortIntoOne, join, join, statefulJoin],
 ];

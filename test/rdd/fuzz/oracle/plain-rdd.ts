@@ -35,6 +35,39 @@ const fold = (rows: Any[], f: Fn, ...zero: Any[]) => [...zero, ...rows].reduce((
 const all = (values: Any[]) => values;
 const orMissing = (values: Any[]) => (values.length > 0 ? values : [undefined]);
 
+const total = (values: Any[]) => fold(values, (a, b) => a + b, 0);
+const ascending = (values: Any[]) => values.toSorted((a, b) => a - b);
+
+/** Each aggregate is a function of all rows. */
+function aggregate(ofValues: (values: Any[]) => Any) {
+  return (select: Fn = (row) => row) =>
+    (rows: Any[]) =>
+      ofValues(rows.map((row) => select(row)).filter((value) => value !== null && value !== undefined)) ?? null;
+}
+
+const SUMMARIZER = {
+  count: (select: Fn = () => true) => aggregate((values) => values.length)(select),
+  sum: aggregate(total),
+  mean: aggregate((values) => (values.length === 0 ? null : total(values) / values.length)),
+  min: aggregate((values) => ascending(values)[0]),
+  max: aggregate((values) => ascending(values).at(-1)),
+  /** Programs ask only for the median. */
+  quantile: (_half: number, select: Fn) =>
+    aggregate((values) => {
+      const middle = ascending(values).slice((values.length - 1) >> 1, (values.length >> 1) + 1);
+      return values.length === 0 ? null : total(middle) / middle.length;
+    })(select),
+  countDistinct: aggregate((values) => new Set(values.map((value) => describeValue(value, true))).size),
+  first: aggregate((values) => values[0]),
+  last: aggregate((values) => values.at(-1)),
+  list: aggregate(all),
+  top: (count: number, rank: Fn) => (rows: Any[]) => rows.toSorted((a, b) => rank(b) - rank(a)).slice(0, count),
+};
+
+function summaryOf(rows: Any[], describe: Fn): object {
+  return Object.fromEntries(Object.entries<Fn>(describe(SUMMARIZER)).map(([name, of]) => [name, of(rows)]));
+}
+
 export class PlainRdd {
   readonly #run: PlainRun;
   readonly #partitions: number;
@@ -144,6 +177,7 @@ export class PlainRdd {
   distinct = () => this.groupBy((row) => row).keys();
   reduceByKey = (f: Fn) => this.#byKey((values) => fold(values, f));
   aggregateByKey = (zero: Any, f: Fn) => this.#byKey((values) => fold(values, f, copyValue(zero)));
+  summarizeByKey = (describe: Fn) => this.#byKey((values) => summaryOf(values, describe));
   foldByKey = this.aggregateByKey;
   join = (other: PlainRdd) => this.#join(other, all, all);
   broadcastJoin = this.join;
@@ -161,6 +195,7 @@ export class PlainRdd {
   reduce = (f: Fn) => this.#action(() => this.#fold(f));
   treeReduce = this.reduce;
   aggregate = (zero: Any, f: Fn) => this.#action(() => this.#fold(f, zero));
+  summarize = (describe: Fn) => this.#action(() => summaryOf(this.#rows(), describe));
   treeAggregate = this.aggregate;
   fold = this.aggregate;
   sum = () => this.aggregate(0, (a, b) => a + b);

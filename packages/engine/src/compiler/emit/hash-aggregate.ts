@@ -10,11 +10,13 @@ import type { OperatorEmitter } from "./operator-emitter.js";
 /** Writes the code that maintains the state of one key. `state` is code for the state's array element. */
 export interface Aggregation {
   /** Returns code for the state of a new key. */
-  create(value: Variable): string;
-  /** Adds a value. Returns code for the new state, or undefined if the state was updated in place. */
-  add(state: string, value: Variable): string | undefined;
+  create(...values: Variable[]): string;
+  /** Adds the values of a row. Returns code for the new state, or undefined if the state was updated in place. */
+  add(state: string, ...values: Variable[]): string | undefined;
   /** Merges a state that was spilled. Returns the same as `add`. */
   merge(state: string, other: Variable): string | undefined;
+  /** Returns the statements that turn a state into plain data in place, before it is spilled or sent. */
+  pack?(state: string): string;
   /** Stores the states in a Float64Array for as long as all of them are numbers. */
   readonly mayBeNumbers?: boolean;
 }
@@ -70,12 +72,17 @@ export class HashAggregate<P> {
 
   /** Adds one row. `record` is shown if that fails. */
   add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
+    this.addValues(key, [value], record);
+  }
+
+  /** Adds one row that has any number of values. */
+  addValues(key: Expression, values: readonly Expression[], record: Expression): void {
     const e = this.#e;
     e.mark(record);
     if (this.#pool !== undefined && key.kind !== "word")
       e.w.line(`if (typeof (${e.code(key)}) === "object") ${this.#pool}.close();`);
     e.w.line(`${this.#groupId} = ${e.groupIdOf(this.#keys, key)};`);
-    this.#addValue(e.materialize(value));
+    this.#addValues(values.map((value) => e.materialize(value)));
     this.#spillIfLarge(`++${this.#rows}`);
   }
 
@@ -119,7 +126,7 @@ export class HashAggregate<P> {
         const value = e.assign(rows === "pairs" ? `${values}[${index}]` : "undefined");
         if (rows === "pairs") e.mark(tuple(variable(`t.batches.keyOf(${batch}, ${index})`), value));
         e.w.line(`${this.#groupId} = ${groupIds}[${index}];`);
-        this.#addValue(value);
+        this.#addValues([value]);
       });
       this.#spillIfLarge(`(${this.#rows} += ${batch}.rowCount)`);
     });
@@ -147,10 +154,11 @@ export class HashAggregate<P> {
       e.w.block(`for (const ${batch} of ${spilled}.read(${bucket}))`, () =>
         e.forEachPair(batch, (key, state) => {
           e.w.line(`${this.#groupId} = ${e.groupIdOf(keys, key)};`);
-          this.#update(state, "merge");
+          this.#update([state], "merge");
         }),
       );
     };
+    if (this.#aggregation.pack !== undefined) e.w.block(`if (${spilled} !== undefined)`, () => this.packStates());
     e.w.line(`if (${spilled} !== undefined) t.tables.spill(${spilled}, ${keys}, ${states});`);
     e.w.block(`for (let ${bucket} = 0; ${bucket} < (${spilled}?.bucketCount ?? 1); ${bucket}++)`, () => {
       e.w.block(`if (${spilled} !== undefined)`, readBucket);
@@ -168,28 +176,36 @@ export class HashAggregate<P> {
     );
   }
 
-  /** Adds a value to the current group, and measures some values so that large ones make a check due. */
-  #addValue(value: Variable): void {
-    this.#update(value, "add");
-    const sample = `t.tables.sampleRow(${this.#watch}, ${this.#keys}, ${this.#groupId}, ${value.name})`;
+  /** Turns the states of the table that is in memory into plain data. */
+  packStates(): void {
+    const statements = this.#aggregation.pack?.("$state");
+    if (statements) this.#e.w.line(`for (const $state of ${this.#states}) { ${statements} }`);
+  }
+
+  /** Adds a row's values to the current group, and measures some rows so that large ones make a check due. */
+  #addValues(values: readonly Variable[]): void {
+    this.#update(values, "add");
+    const row = values.length === 1 ? values[0]!.name : `[${values.map(({ name }) => name).join(", ")}]`;
+    const sample = `t.tables.sampleRow(${this.#watch}, ${this.#keys}, ${this.#groupId}, ${row})`;
     this.#e.w.line(`if (--${this.#countdown} === 0) ${this.#countdown} = ${sample};`);
   }
 
   /** Creates or updates the state of the current group. */
-  #update(value: Variable, how: "add" | "merge"): void {
+  #update(values: readonly Variable[], how: "add" | "merge"): void {
     const e = this.#e;
     const states = this.#states;
     const size = this.#size;
     const { mayBeNumbers = false } = this.#aggregation;
     const freeMemory = (state: string) => `${states} = t.tables.roomFor(${states}, ${size}, ${state});`;
     const append = () => {
-      const state = how === "add" ? this.#aggregation.create(value) : value.name;
+      const state = how === "add" ? this.#aggregation.create(...values) : values[0]!.name;
       if (!mayBeNumbers) return e.w.line(`${states}.push(${state});`);
       e.w.line(`if (${size} === ${states}.length || typeof ${state} !== "number") ${freeMemory(state)}`);
       e.w.line(`${states}[${size}++] = ${state};`);
     };
     const replace = () => {
-      const state = this.#aggregation[how](`${states}[${this.#groupId}]`, value);
+      const old = `${states}[${this.#groupId}]`;
+      const state = how === "add" ? this.#aggregation.add(old, ...values) : this.#aggregation.merge(old, values[0]!);
       if (state === undefined) return;
       if (mayBeNumbers) e.w.line(`if (typeof ${state} !== "number") ${freeMemory(state)}`);
       e.w.line(`${states}[${this.#groupId}] = ${state};`);
@@ -203,6 +219,7 @@ export class HashAggregate<P> {
     w.block(
       `if (${countRows} >= ${this.#watch}.next && t.tables.mustSpill(${this.#watch}, ${this.#rows}, ${table}))`,
       () => {
+        this.packStates();
         w.line(`${this.#spilled} = t.tables.spill(${this.#spilled}, ${table});`);
         this.#reset();
       },

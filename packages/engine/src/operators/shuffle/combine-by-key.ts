@@ -7,17 +7,14 @@
 import { ESCAPES } from "../../analysis/uses.js";
 import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
-import { type Expression, tuple, type Variable } from "../../compiler/ir/expression.js";
+import { tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
 import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
 import type { NodeFactory, RddNode } from "../../lineage/node.js";
 import type { Partitioner } from "../../lineage/partitioner.js";
-import { emitKeyedWrite } from "./exchange.js";
+import { emitCombinedWrite, emitKeyedWrite } from "./exchange.js";
 import {
-  emitHashPartitions,
-  emitNumPartitions,
-  emitPartition,
   type KeyedParams,
   PARTITIONING_BINDINGS,
   partitioningBindings,
@@ -110,17 +107,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   emitWrite(e) {
     if (!e.params.mapSideCombine) return emitKeyedWrite(e);
     const table = emitCombiners(e, "values");
-    const writer = e.let("writer");
-    e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}, true);`);
-    const writePair = (key: Expression, combiner: Variable): void => {
-      const k = e.materialize(key);
-      e.writeSegment(writer, emitPartition(e, k.name), tuple(k, combiner));
-    };
-    const numPartitions = emitHashPartitions(e);
-    const writeTable = (keys: string, states: string): void => {
-      if (numPartitions === undefined) return table.forEachInTable(writePair);
-      e.w.line(`t.shuffle.writeTable(${writer}, ${keys}, ${states}, ${numPartitions});`);
-    };
+    const { bypass, end } = emitCombinedWrite(e, table);
     const { create, zero } = e.params.aggregator;
     // A zero or a first combiner must be applied once per key and map task, so only plain values may skip the table.
     const mayBypass = create === undefined && zero === undefined;
@@ -131,13 +118,10 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
       lower: (ir, row) => tuple(...ir.unpair(row)),
       row(row) {
         const [key, value] = e.pair(row);
-        if (mayBypass) table.addOrBypass(key, value, { row: writePair, table: writeTable });
+        if (mayBypass) table.addOrBypass(key, value, bypass);
         else table.add(key, value);
       },
-      end() {
-        table.forEachTable(writeTable);
-        return `${writer}.finish()`;
-      },
+      end,
     };
   },
   emitRead(e, next) {

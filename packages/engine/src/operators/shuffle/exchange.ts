@@ -1,10 +1,11 @@
 /** The map side shared by keyed exchanges: writes each row to the segment of its key's partition. */
 
 import { ESCAPES, UNUSED, useOfElement } from "../../analysis/uses.js";
+import type { Bypass, HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
-import { constant, tuple } from "../../compiler/ir/expression.js";
+import { constant, type Expression, tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { SinkFragments } from "../../compiler/operator.js";
-import { emitNumPartitions, emitPartition, type KeyedParams } from "./partitioning.js";
+import { emitHashPartitions, emitNumPartitions, emitPartition, type KeyedParams } from "./partitioning.js";
 
 export interface KeyedWriteOptions {
   /**
@@ -45,5 +46,31 @@ export function emitKeyedWrite<P extends KeyedParams>(
       e.writeSegment(writer, emitPartition(e, key.name), tuple(key, value));
     },
     end: () => `${writer}.finish()`,
+  };
+}
+
+/** The map side of an exchange that aggregates in `table` first, and sends one state per key. */
+export function emitCombinedWrite<P extends KeyedParams>(
+  e: OperatorEmitter<P>,
+  table: HashAggregate<P>,
+): { readonly bypass: Bypass; end(): string } {
+  const writer = e.let("writer");
+  e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}, true);`);
+  const writePair = (key: Expression, combiner: Variable): void => {
+    const k = e.materialize(key);
+    e.writeSegment(writer, emitPartition(e, k.name), tuple(k, combiner));
+  };
+  const numPartitions = emitHashPartitions(e);
+  const writeTable = (keys: string, states: string): void => {
+    table.packStates();
+    if (numPartitions === undefined) return table.forEachInTable(writePair);
+    e.w.line(`t.shuffle.writeTable(${writer}, ${keys}, ${states}, ${numPartitions});`);
+  };
+  return {
+    bypass: { row: writePair, table: writeTable },
+    end() {
+      table.forEachTable(writeTable);
+      return `${writer}.finish()`;
+    },
   };
 }

@@ -3,6 +3,7 @@
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { KeyIndex } from "../../kernels/hash/key-index.js";
 import { groupIdsOf, groupIdsOfColumn } from "../../kernels/hash/pair-columns.js";
+import { aggregateOf } from "../../lib/aggregates.js";
 import { sampledSize } from "../../lib/memory/row-sampler.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { warnOnce } from "../../lib/task-warnings.js";
@@ -18,6 +19,7 @@ import type { TaskIo } from "../task/task-io.js";
 export class TaskTables {
   readonly entries = createAggregateStates;
   readonly roomFor = roomFor;
+  readonly aggregateOf = aggregateOf;
   readonly #io: TaskIo;
   readonly #classes: ClassRegistry;
 
