@@ -112,7 +112,7 @@ async function skew(): Promise<Figure[]> {
 async function largeJob(
   name: string,
   input: string,
-  save: (vc: VolleyContext, output: string) => Promise<void>,
+  save: (vc: VolleyContext, output: string) => Promise<unknown>,
   count: (vc: VolleyContext, output: string) => Promise<number>,
   expected: number,
 ): Promise<Figure[]> {

@@ -8,6 +8,7 @@ import { requireAnyFunction, requireRdd, throwInvalid } from "@volley/engine/rdd
 import type { RDD } from "@volley/engine/rdd/rdd.js";
 import { baseOf } from "@volley/engine/rdd/rdd-base.js";
 import type { SaveOptions, TableLog } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";
 import { type Planner, plannerOf } from "./planner.js";
 import { type TaskOutput, type WrittenPartition, writePartition } from "./task/output.js";
@@ -68,7 +69,7 @@ const writeOperator = defineOperator<Params, PartitionOperator<Params>>({
  * nothing is left.
  *
  * @returns for each partition, the value that `write` returned in the accepted attempt; nothing if the mode
- *   is "ignore" and `path` exists
+ *   is "ignore" and `path` exists. The array also has `rows`, `files` and `bytes`, which are not enumerable.
  * @throws OUTPUT_EXISTS if `path` exists and the mode is "errorIfExists", the default
  * @throws OUTPUT_FAILED if a file cannot be written
  * @example
@@ -82,7 +83,7 @@ export async function saveFiles<T, R, P = undefined>(
   path: string | URL,
   write: (batches: AsyncIterable<Batch<T>>, output: TaskOutput, prepared: P) => R | PromiseLike<R>,
   { name = "saveFiles", mode, signal, prepare, singleFile, ...internal }: SaveFilesOptions<P> = {},
-): Promise<R[]> {
+): Promise<R[] & SaveResult> {
   const { log, check } = internal;
   requireRdd(rdd, name);
   requireAnyFunction(write, name);
@@ -91,7 +92,7 @@ export async function saveFiles<T, R, P = undefined>(
   const { services, node } = baseOf(rdd);
   const site = new CallSite(name);
   const results: R[] = [];
-  await services.files.saveOutput({
+  const { rows, files, bytes } = await services.files.saveOutput({
     node: (directory) =>
       services.lineage.nodeFactoryAt(site)(writeOperator.kind, [node], { write, directory, prepare }),
     path: target,
@@ -101,12 +102,13 @@ export async function saveFiles<T, R, P = undefined>(
     check: check && ((replaced) => check(results, replaced)),
     sink: () => collect(),
     filesOf([row], partition) {
-      const { result, files } = row as WrittenPartition<R>;
-      results[partition] = result;
-      return files;
+      const written = row as WrittenPartition<R>;
+      results[partition] = written.result;
+      return written.files;
     },
     site,
     options: { signal },
   });
-  return results;
+  const totals = { rows: { value: rows }, files: { value: files }, bytes: { value: bytes } };
+  return Object.defineProperties(results, totals) as R[] & SaveResult;
 }

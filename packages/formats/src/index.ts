@@ -54,7 +54,7 @@ export { addDeltaColumns, addDeltaConstraint, dropDeltaConstraint } from "./delt
 export { CHANGE_DIRECTORY } from "./delta/change-feed.js";
 /** @internal */
 export type { ChangedFiles } from "./delta/changed-files.js";
-export { commitDelta, type ReplacedFiles, writeDelta } from "./delta/commit.js";
+export { commitDelta, countedDeltaSave, type ReplacedFiles, writeDelta } from "./delta/commit.js";
 /** @internal */
 export { readsOfTable } from "./delta/conflicts.js";
 /** @internal */

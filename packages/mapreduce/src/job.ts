@@ -1,4 +1,4 @@
-import { type ActionOptions, type RDD, type SaveOptions, VolleyError } from "volley";
+import { type ActionOptions, type RDD, type SaveOptions, type SaveResult, VolleyError } from "volley";
 import { checkOptions, compareKeys, declareFacts, type RddLike, userFunctionError, withRdd } from "volley/extend";
 import { copyRow, requireRdd, showValue, withArgumentCheck } from "volley/internal";
 import { type Counters, type TaskReport, totalCounters } from "./counters.js";
@@ -37,7 +37,7 @@ export interface Job<KIn, VIn, KOut, VOut> {
     input: JobInput<K, V>,
     path: string | URL,
     options?: SaveOptions,
-  ): Promise<Pick<JobResult<KOut, VOut>, "counters">>;
+  ): Promise<Pick<JobResult<KOut, VOut>, "counters"> & SaveResult>;
   /**
    * Returns the output as a lazy RDD, which can be the input of another job. Counters are not reported.
    *
@@ -78,8 +78,8 @@ export function mapReduce<KIn, VIn, K, V, KOut = K, VOut = V>(
       checkOptions(saveOptions, "save", ["mode", "signal"]);
       return withRdd(input as RddLike<Pair>, "save", { signal: saveOptions.signal }, async (pairs) => {
         const reports = pairs.context.collectionAccumulator<TaskReport>();
-        await plan(job, pairs, reports).flatMap(formatPair).saveAsTextFile(path, saveOptions);
-        return { counters: totalCounters(reports.value) };
+        const saved = await plan(job, pairs, reports).flatMap(formatPair).saveAsTextFile(path, saveOptions);
+        return { ...saved, counters: totalCounters(reports.value) };
       });
     },
     transform(input) {

@@ -1,3 +1,4 @@
+import type { SaveResult } from "volley";
 import { type ActionOptions, type RDD, VolleyError } from "volley";
 import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
 import { isCredential, warnInProcess } from "volley/internal";
@@ -19,6 +20,7 @@ import { requireUniqueKey } from "./upsert.js";
  * Tasks COPY into a staging table, and one transaction then moves the rows of the accepted
  * attempts, so the table gets every row exactly once, or none.
  *
+ * @returns the number of rows that were sent to the table, whether they were inserted or updated
  * @throws POSTGRES_TABLE_NOT_FOUND, UNAUTHORIZED, POSTGRES_UNAVAILABLE or PACKAGE_UNAVAILABLE
  * @throws INVALID_DATA if a field has no column, a value does not fit its column, or a constraint is violated
  * @throws INVALID_DATA if the key of an upsert is null or is the same in two rows
@@ -26,7 +28,10 @@ import { requireUniqueKey } from "./upsert.js";
  * @example await saveToPostgres(totals, { url, table: "daily_totals", mode: "overwrite" })
  * @see Spark's DataFrameWriter.jdbc, which commits each partition separately
  */
-export async function saveToPostgres<T extends object>(rows: RddLike<T>, given: SaveToPostgresOptions): Promise<void> {
+export async function saveToPostgres<T extends object>(
+  rows: RddLike<T>,
+  given: SaveToPostgresOptions,
+): Promise<Pick<SaveResult, "rows">> {
   validateOptions("saveToPostgres", given, ["url", "table"], ["mode", "key", "schema", "jsonText", "signal"]);
   const options = { ...given, key: given.key && upsertKey("saveToPostgres", given) };
   // A schema describes the usual values of the rows, and not their text.
@@ -44,7 +49,7 @@ export async function saveRows(
   options: SaveToPostgresOptions,
   name: string,
   { beforeInsert, afterInsert, isTable = false }: Partial<SinkHooks> = {},
-): Promise<void> {
+): Promise<Pick<SaveResult, "rows">> {
   const key = upsertKey(name, options);
   let opening: Promise<OpenSave> | undefined;
   // The plan is a second input of the job. The job can therefore start, and read its captured variables, right now.
@@ -65,6 +70,7 @@ export async function saveRows(
       await afterInsert?.(connection, plan);
     };
     await commitRows(connection, plan, write, options, beforeInsert);
+    return { rows: staged.reduce((sum, { count }) => sum + count, 0) };
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.
     await opening?.then(

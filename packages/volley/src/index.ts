@@ -57,6 +57,7 @@ export { PartialResult } from "@volley/engine/rdd/partial-result.js";
 export { RDD } from "@volley/engine/rdd/rdd.js";
 export type { RDDBarrier } from "@volley/engine/rdd/rdd-barrier.js";
 export type { ActionOptions, DurableOptions, SaveMode, SaveOptions } from "@volley/engine/rdd/rdd-context.js";
+export type { SaveResult } from "@volley/engine/rdd/save-result.js";
 export type { SaveTextOptions } from "@volley/engine/rdd/saving.js";
 export type { Aggregate, Summarizer, Summary } from "@volley/engine/rdd/summarizer.js";
 export type { Batch } from "@volley/engine/runtime/partitions/batch-functions.js";

@@ -70,7 +70,7 @@ it("two compactions do not both merge the same files", async () => {
 it("a writer recognizes its own commit, of which it was told that it had failed", async () => {
   const path = await newTable();
   onNextCommit(async (create) => !(await create()));
-  expect(await append(path, 4)).toEqual({ version: 2 });
+  expect(await append(path, 4)).toMatchObject({ version: 2, rows: 1 });
   expect(await idsIn(path)).toEqual([1, 2, 3, 4]);
 });
 

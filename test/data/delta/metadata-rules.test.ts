@@ -54,7 +54,7 @@ it("maps the columns of a new table with special names, and adds no such name to
   const plain = await createTable("plain", "(id int)");
   await expect(append(plain, { id: 1, s: [{ "a b": 1 }] })).rejects.toThrow('"a b" has a space');
   const old = await createTable("old", "(`a b` int)", { minReaderVersion: 1, minWriterVersion: 2 });
-  expect(await append(old, { "a b": 1, "c d": 2 })).toEqual({ version: 1 });
+  expect(await append(old, { "a b": 1, "c d": 2 })).toMatchObject({ version: 1, rows: 1 });
 });
 
 it("refuses statistics columns and constraints that Spark rejects", async () => {

@@ -62,8 +62,8 @@ describe.each([
   it("has all modes", async () => {
     const path = await newTable();
     await expectRejected(path, "OUTPUT_EXISTS", /already exists/, () => write(path, [row(9)]));
-    expect(await write(path, [row(9)], { mode: "ignore" })).toEqual({ version: 0 });
-    expect(await write(path, [row(4, "c")], { mode: "append" })).toEqual({ version: 1 });
+    expect(await write(path, [row(9)], { mode: "ignore" })).toEqual({ version: 0, rows: 0, files: 0, bytes: 0 });
+    expect(await write(path, [row(4, "c")], { mode: "append" })).toMatchObject({ version: 1, rows: 1, files: 1 });
     await write(path, [row(5)], { mode: "overwritePartitions" });
     expect(await read(path)).toEqual(plainRows([row(5), row(3, "b"), row(4, "c")]));
     await write(path, [row(6, "b")], { mode: "overwrite", replaceWhere: { day: ["b", "c"] } });
@@ -354,7 +354,7 @@ describe("DeltaTable", () => {
       alter(path, index + 1, change);
       await expectRejected(path, "FILE_UNSUPPORTED", new RegExp(name), () => tableAt(path).delete("id = 1"));
     }
-    expect(await save(path, [row(4)], { mode: "append" })).toEqual({ version: 6 });
+    expect(await save(path, [row(4)], { mode: "append" })).toMatchObject({ version: 6, rows: 1 });
   });
 
   it("keeps the rows of Spark's tables through a vacuum, a compaction and another vacuum", async () => {
@@ -443,7 +443,7 @@ it("enforces NOT NULL inside a struct", async () => {
   writeCommit(path, 1, [{ metaData: { ...metaData, schemaString: JSON.stringify(schema) } }]);
   const append = (point: object | null) => save(path, [{ ...row(4), point }], { mode: "append" });
   await expectRejected(path, "INVALID_DATA", /"point.x" is NOT NULL/, () => append({ x: null }));
-  expect([await append({ x: 1 }), await append(null)]).toEqual([{ version: 2 }, { version: 3 }]);
+  expect([await append({ x: 1 }), await append(null)]).toMatchObject([{ version: 2 }, { version: 3 }]);
 });
 
 it("write.delta converts the values of a map to the table's type", async () => {

@@ -18,9 +18,17 @@ import { restoreFiles } from "../../kit/recorded-files.ts";
 const sample = mkdtempSync(join(tmpdir(), "volley-old-guide-"));
 restoreFiles(new URL("programs-bd6317e3.gz", import.meta.url), sample);
 const pages = globSync("**/*.md", { cwd: sample }).sort();
-const blocks = pages.flatMap((page) => blocksOf(page, readFileSync(join(sample, page), "utf8")));
+const blocks = pages.flatMap((page) => blocksOf(page, upgraded(readFileSync(join(sample, page), "utf8"))));
 const programs = programsOf(blocks);
 rmSync(sample, { recursive: true });
+
+/** Applies the step of CHANGELOG.md for a program that prints the result of a Delta save: it takes `.version`. */
+function upgraded(page: string): string {
+  return page.replace(
+    /console\.log\((await .*\.saveAsDeltaTable\(.*\))\); \/\/ \{ version/g,
+    "console.log({ version: ($1).version }); // { version",
+  );
+}
 
 // Setups also run the SQL and the commands of a program's page, which must be the old page.
 vi.mock("../../docs/code-blocks/guide.ts", { spy: true });

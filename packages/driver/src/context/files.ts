@@ -5,6 +5,7 @@ import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js"
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import type { DurableRequest, FileServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import type { Memo } from "@volley/engine/runtime/calls/call-host.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
@@ -32,7 +33,7 @@ export class Files implements FileServices {
     return this.#parts.modules.formats();
   }
 
-  saveOutput(request: SaveRequest): Promise<void> {
+  saveOutput(request: SaveRequest): Promise<SaveResult> {
     return this.#parts.actions.saveOutput(request);
   }
 

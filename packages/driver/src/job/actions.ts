@@ -9,6 +9,7 @@ import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { checkedAt } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import type { JobRequest, JobServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import type * as Arrow from "apache-arrow";
 import type { Driver } from "../runtime/driver.js";
@@ -93,7 +94,7 @@ export class Actions implements JobServices, CheckpointJobs {
     return checkedAt(request.site, () => build(partitions));
   }
 
-  saveOutput(request: SaveRequest): Promise<void> {
+  saveOutput(request: SaveRequest): Promise<SaveResult> {
     const { driver, fileSystem, events } = this.#parts;
     return runSave(request, this, driver, fileSystem).catch((error: unknown) => {
       events.actionFailed(request.site, error);

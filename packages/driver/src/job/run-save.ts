@@ -3,6 +3,7 @@
 import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { JobServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
 import { saveOutput } from "@volley/storage/commit/save-output.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
@@ -15,7 +16,7 @@ export async function runSave(
   jobs: Pick<JobServices, "runJob">,
   driver: Driver,
   fileSystem: DriverFileSystem,
-): Promise<void> {
+): Promise<SaveResult> {
   driver.assertRunning();
   const { path, site } = request;
   const signal = request.options?.signal;
@@ -45,7 +46,7 @@ export async function runSave(
             driver.events.append({ kind: "log", level: "info", message });
           }),
       });
-    await withStorageSignal(signal, save).finally(withdraw);
+    return await withStorageSignal(signal, save).finally(withdraw);
   } catch (error) {
     // The error of a commit says what has become of the output.
     const isCancelled = signal?.aborted === true || driver.isStopped;

@@ -22,7 +22,7 @@ import type { StoredResults } from "./stored-results.js";
 export interface CheckpointJobs {
   numPartitions(request: Pick<JobRequest, "node" | "site">): Promise<number>;
   runJobBlocks(request: JobRequest): Promise<unknown>;
-  saveOutput(request: SaveRequest): Promise<void>;
+  saveOutput(request: SaveRequest): Promise<unknown>;
 }
 
 interface Checkpoint {

@@ -7,6 +7,7 @@ import type * as Arrow from "apache-arrow";
 import type { Parallelism } from "../lib/files/default-splits.js";
 import type { IcebergOptions } from "./iceberg-options.js";
 import type { ContextOfRdds, SaveOptions } from "./rdd-context.js";
+import type { SaveResult } from "./save-result.js";
 
 /** The formats of files of records. */
 export type FileFormat = "csv" | "json" | "parquet" | "arrow";
@@ -215,8 +216,8 @@ export interface Formats {
   ): unknown;
   readDelta(context: ContextOfRdds, path: string, minPartitionsFor: MinPartitionsFor, options: object): unknown;
   readIceberg(context: ContextOfRdds, table: string, minPartitionsFor: MinPartitionsFor, options: object): unknown;
-  saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<void>;
-  saveAsDeltaTable(rdd: object, path: string, options: SaveDeltaOptions): Promise<DeltaCommit>;
+  saveRecords(rdd: object, format: FileFormat, path: string, options: SaveOptions): Promise<SaveResult>;
+  saveAsDeltaTable(rdd: object, path: string, options: SaveDeltaOptions): Promise<DeltaCommit & SaveResult>;
   tableBuilder(
     schema: unknown,
     importArrow: () => Promise<typeof Arrow> | undefined,

@@ -14,6 +14,7 @@ import { StorageLevel } from "../lineage/storage-level.js";
 import type { Memo } from "../runtime/calls/call-host.js";
 import type { Formats } from "./file-formats.js";
 import type { FileSystem } from "./file-system.js";
+import type { SaveResult } from "./save-result.js";
 
 /** The options that every action accepts as its last argument. */
 export interface ActionOptions {
@@ -265,7 +266,7 @@ export interface FileServices {
    * Runs the output tasks for `sink` and commits their files to `path` with the two-phase commit protocol. Rejects with
    * OUTPUT_EXISTS before any task runs if `path` exists.
    */
-  saveOutput(request: SaveRequest): Promise<void>;
+  saveOutput(request: SaveRequest): Promise<SaveResult>;
   /** Implements `RDD.durable`, and resolves with the node that reads the directory. */
   durable(request: DurableRequest): Promise<RddNode>;
   /** Takes over a directory of memoized results for the operator at `site`. `f` is its function. */

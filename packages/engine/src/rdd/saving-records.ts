@@ -11,6 +11,7 @@ import type {
 } from "./file-formats.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
+import type { SaveResult } from "./save-result.js";
 
 function save(rdd: RddBase, method: string, format: FileFormat, path: string | URL, options: SaveOptions) {
   const target: unknown = path instanceof URL ? path.href : path;
@@ -28,8 +29,8 @@ export abstract class SavingRecords extends RddBase {
    * @throws INVALID_DATA if a row does not fit the columns or has a nested value; nothing is left
    * @see RFC 4180, and Spark's DataFrameWriter.csv
    */
-  async saveAsCsvFile(path: string | URL, options: SaveCsvOptions = {}): Promise<void> {
-    await save(this, "saveAsCsvFile", "csv", path, options);
+  async saveAsCsvFile(path: string | URL, options: SaveCsvOptions = {}): Promise<SaveResult> {
+    return save(this, "saveAsCsvFile", "csv", path, options);
   }
 
   /**
@@ -41,8 +42,8 @@ export abstract class SavingRecords extends RddBase {
    * @throws INVALID_DATA if a row does not fit the schema or has a value such as a function; nothing is left
    * @see Spark's DataFrameWriter.json
    */
-  async saveAsJsonFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<void> {
-    await save(this, "saveAsJsonFile", "json", path, options);
+  async saveAsJsonFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<SaveResult> {
+    return save(this, "saveAsJsonFile", "json", path, options);
   }
 
   /**
@@ -54,8 +55,8 @@ export abstract class SavingRecords extends RddBase {
    * @throws INVALID_DATA if a row does not fit the columns; nothing is left
    * @see Spark's DataFrameWriter.parquet
    */
-  async saveAsParquetFile(path: string | URL, options: SaveParquetOptions = {}): Promise<void> {
-    await save(this, "saveAsParquetFile", "parquet", path, options);
+  async saveAsParquetFile(path: string | URL, options: SaveParquetOptions = {}): Promise<SaveResult> {
+    return save(this, "saveAsParquetFile", "parquet", path, options);
   }
 
   /**
@@ -67,8 +68,8 @@ export abstract class SavingRecords extends RddBase {
    * @throws INVALID_DATA if a row does not fit the columns; nothing is left
    * @see The IPC file format of Apache Arrow
    */
-  async saveAsArrowFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<void> {
-    await save(this, "saveAsArrowFile", "arrow", path, options);
+  async saveAsArrowFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<SaveResult> {
+    return save(this, "saveAsArrowFile", "arrow", path, options);
   }
 
   /**
@@ -83,7 +84,7 @@ export abstract class SavingRecords extends RddBase {
    * @throws FILE_UNSUPPORTED if the table uses a writer feature that Volley does not have
    * @see Spark's `write.format("delta")`, and Delta Lake's PROTOCOL.md
    */
-  async saveAsDeltaTable(path: string | URL, options: SaveDeltaOptions = {}): Promise<DeltaCommit> {
+  async saveAsDeltaTable(path: string | URL, options: SaveDeltaOptions = {}): Promise<DeltaCommit & SaveResult> {
     const method = "saveAsDeltaTable";
     const target: unknown = path instanceof URL ? path.href : path;
     if (typeof target !== "string" || target === "") throwInvalid(`${method} takes the path of a table`);

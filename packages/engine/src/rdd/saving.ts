@@ -7,6 +7,7 @@ import { saveText } from "../operators/actions/save-text.js";
 import { requireActionOptions, throwInvalid } from "./arguments.js";
 import { RddBase } from "./rdd-base.js";
 import type { SaveOptions } from "./rdd-context.js";
+import type { SaveResult } from "./save-result.js";
 
 /** Options for `saveAsTextFile`. */
 export interface SaveTextOptions extends SaveOptions {
@@ -33,7 +34,7 @@ export abstract class Saving extends RddBase {
    * @throws ROW_NOT_TRANSFERABLE when a row contains a value that JSON would lose, such as a function
    * @see Spark's RDD.saveAsTextFile
    */
-  async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<void> {
+  async saveAsTextFile(path: string | URL, options: SaveTextOptions = {}): Promise<SaveResult> {
     const directory = directoryPath(path, "saveAsTextFile");
     checkOptions(options, "saveAsTextFile", ["compression", "mode", "signal"]);
     const { compression, mode, signal } = options;
@@ -41,7 +42,7 @@ export abstract class Saving extends RddBase {
     if (compression !== undefined && compression !== "gzip")
       throwInvalid(`saveAsTextFile: compression must be "gzip" or omitted, not ${String(compression)}`);
     const site = new CallSite("saveAsTextFile");
-    await this.services.files.saveOutput({
+    return this.services.files.saveOutput({
       node: this.node,
       path: directory,
       mode,
@@ -59,13 +60,13 @@ export abstract class Saving extends RddBase {
    * @throws OUTPUT_EXISTS when the directory exists and `mode` is "errorIfExists", the default
    * @see Spark's RDD.saveAsObjectFile
    */
-  async saveAsObjectFile(path: string | URL, options: SaveOptions = {}): Promise<void> {
+  async saveAsObjectFile(path: string | URL, options: SaveOptions = {}): Promise<SaveResult> {
     const directory = directoryPath(path, "saveAsObjectFile");
     checkOptions(options, "saveAsObjectFile", ["mode", "signal"]);
     const { mode, signal } = options;
     requireActionOptions({ signal }, "saveAsObjectFile");
     const site = new CallSite("saveAsObjectFile");
-    await this.services.files.saveOutput({
+    return this.services.files.saveOutput({
       node: this.node,
       path: directory,
       mode,

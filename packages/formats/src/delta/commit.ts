@@ -1,6 +1,6 @@
 /** The last step of a change to a Delta table: tasks write the data files of a plan, and the driver commits them. */
 
-import { type DeltaCommit, type RDD, VolleyError } from "volley";
+import { type DeltaCommit, type RDD, type SaveResult, VolleyError } from "volley";
 import { type Batch, type Planner, postEvent, saveFiles, type TaskOutput } from "volley/extend";
 import { type InputListing, listingsOfRdd } from "volley/internal";
 import type { DataFile, TableField } from "../table/table-snapshot.js";
@@ -83,6 +83,19 @@ export async function openAndWriteDelta<T, P>(
     return currentVersion(latest);
   }
   return finish(plan, version);
+}
+
+/** Runs a save with a call that counts what it commits, and adds that to its result. */
+export async function countedDeltaSave(
+  call: DeltaCall,
+  save: (call: DeltaCall) => Promise<DeltaCommit>,
+): Promise<DeltaCommit & SaveResult> {
+  let saved: SaveResult = { rows: 0, files: 0, bytes: 0 };
+  const onCommit: DeltaCall["onCommit"] = (adds, rows) => {
+    saved = { rows, files: adds.length, bytes: adds.reduce((sum, { size = 0 }) => sum + size, 0) };
+  };
+  const { version } = await save({ ...call, onCommit });
+  return { version, ...saved };
 }
 
 /** Whether the error may only mean that another save has done this one's work. */

@@ -1,12 +1,12 @@
 /** Saves an RDD, or a batch of a streaming query, to a Delta table. */
 
-import type { DeltaCommit, RDD, SaveDeltaOptions } from "volley";
+import type { DeltaCommit, RDD, SaveDeltaOptions, SaveResult } from "volley";
 import { type Batch, CallSite, type Planner, type TaskOutput, withCallSite } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import { plannerOfAction, requireStorable, typeOfSchema, type ZodSchema } from "volley/schema";
 import { checkFormatOptions } from "../base/options.js";
 import { warnOfRepeatedTransforms, withTransformCheck } from "../base/repeated-transforms.js";
-import { openAndWriteDelta, writeDelta } from "../delta/commit.js";
+import { countedDeltaSave, openAndWriteDelta, writeDelta } from "../delta/commit.js";
 import { writeDataFiles } from "../delta/data-files.js";
 import { fieldsJson } from "../delta/new-columns.js";
 import { currentVersion, type DeltaTarget, openDelta } from "../delta/open-delta.js";
@@ -35,7 +35,7 @@ export async function saveAsDeltaTable(
   rdd: RDD<unknown>,
   path: string,
   options: SaveDeltaOptions,
-): Promise<DeltaCommit> {
+): Promise<DeltaCommit & SaveResult> {
   const method = "saveAsDeltaTable";
   checkFormatOptions("save", "delta", options, method);
   checkDeltaSave(method, options);
@@ -53,11 +53,12 @@ export async function saveAsDeltaTable(
     const plan = planTable(target, planned.fields);
     return { plan, prepared: layoutOfRows(plan, planned) };
   };
-  const open = () => openDelta(call, { name: "WRITE", options });
+  const save = (counted: DeltaCall) => {
+    const open = () => openDelta(counted, { name: "WRITE", options });
+    return openAndWriteDelta(counted, rows, { open, prepare, write: writeRows.bind(undefined, schema) });
+  };
   try {
-    return await site.attribute(() =>
-      openAndWriteDelta(call, rows, { open, prepare, write: writeRows.bind(undefined, schema) }),
-    );
+    return await site.attribute(() => countedDeltaSave(call, save));
   } catch (error) {
     throw withCallSite(error, site);
   } finally {

@@ -1,6 +1,6 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, VolleyContext } from "volley";
+import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, SaveResult, VolleyContext } from "volley";
 import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
@@ -56,7 +56,7 @@ export async function saveRecords(
   format: FileFormat,
   path: string,
   options: SaveFileOptions,
-): Promise<void> {
+): Promise<SaveResult> {
   const method = METHODS[format];
   checkFormatOptions("save", format, options, method);
   const { singleFile = false } = options;
@@ -67,7 +67,7 @@ export async function saveRecords(
     singleFile ? rows.coalesce(1, true) : mergeSmallPartitions(rows, method),
     method,
   );
-  await saveFiles(rdd, path, writeRecords.bind(undefined, settings), {
+  const saved = await saveFiles(rdd, path, writeRecords.bind(undefined, settings), {
     name: method,
     mode: options.mode,
     signal: options.signal,
@@ -80,6 +80,7 @@ export async function saveRecords(
         replaces: ({ listings }) => listings.some((listing) => replaced.includes(listing)),
       }),
   }).finally(release);
+  return { rows: saved.rows, files: saved.files, bytes: saved.bytes };
 }
 
 /**

@@ -5,9 +5,10 @@ import type {
   SaveDeltaOptions,
   SaveParquetOptions,
   SaveRecordsOptions,
+  SaveResult,
 } from "volley";
 import { CallSite, checkOptions } from "volley/extend";
-import { checkFormatOptions, openDelta, saveSettings } from "volley/formats";
+import { checkFormatOptions, countedDeltaSave, openDelta, saveSettings } from "volley/formats";
 import { insertRows } from "../delta/insert.js";
 import { saveToDelta, withDynamicOverwrite } from "../delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -66,17 +67,17 @@ export class DataFrameWriter<T> {
   }
 
   /** Writes Parquet, by default with Snappy. A sum of integers is stored as BIGINT, and any other HUGEINT as `DECIMAL(38, 0)`. */
-  async parquet(directory: string | URL, options: WriteParquetOptions<T> = {}): Promise<void> {
+  async parquet(directory: string | URL, options: WriteParquetOptions<T> = {}): Promise<SaveResult> {
     return this.#write("parquet", directory, options);
   }
 
   /** Writes CSV files, by default with commas and a header. */
-  async csv(directory: string | URL, options: WriteCsvOptions<T> = {}): Promise<void> {
+  async csv(directory: string | URL, options: WriteCsvOptions<T> = {}): Promise<SaveResult> {
     return this.#write("csv", directory, options);
   }
 
   /** Writes one JSON object per line. */
-  async json(directory: string | URL, options: WriteOptions<T> = {}): Promise<void> {
+  async json(directory: string | URL, options: WriteOptions<T> = {}): Promise<SaveResult> {
     return this.#write("json", directory, options);
   }
 
@@ -87,7 +88,7 @@ export class DataFrameWriter<T> {
    *
    * @see docs/guide/delta-lake.md
    */
-  async delta(table: string | URL, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
+  async delta(table: string | URL, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit & SaveResult> {
     return this.#saveDelta("write.delta", table, options);
   }
 
@@ -98,7 +99,7 @@ export class DataFrameWriter<T> {
    * @see docs/guide/warehouse.md
    * @experimental
    */
-  async saveAsTable(name: string, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit> {
+  async saveAsTable(name: string, options: WriteDeltaOptions<T> = {}): Promise<DeltaCommit & SaveResult> {
     const method = "write.saveAsTable";
     return this.#saveDelta(method, this.#session.tables.resolve(nameParts(name, method)).path, options);
   }
@@ -112,7 +113,7 @@ export class DataFrameWriter<T> {
    * @see docs/guide/warehouse.md
    * @experimental
    */
-  async insertInto(name: string, options: InsertIntoOptions = {}): Promise<DeltaCommit> {
+  async insertInto(name: string, options: InsertIntoOptions = {}): Promise<DeltaCommit & SaveResult> {
     const method = "write.insertInto";
     checkOptions(options, method, {
       overwrite: [(value) => typeof value === "boolean", "true or false"],
@@ -124,26 +125,26 @@ export class DataFrameWriter<T> {
     const { overwritesDynamically: isDynamic, isOverwriteModeStated: isModeStated } = this.#session;
     const insert = { rows: this.#node, overwrite, isDynamic, isModeStated };
     return this.#session.perform(`${method}(${JSON.stringify(name)})`, call, (action) =>
-      insertRows(action, call, insert),
+      countedDeltaSave(call, (counted) => insertRows(action, counted, insert)),
     );
   }
 
-  #saveDelta(name: string, table: string | URL, options: WriteDeltaOptions<T>): Promise<DeltaCommit> {
+  #saveDelta(name: string, table: string | URL, options: WriteDeltaOptions<T>): Promise<DeltaCommit & SaveResult> {
     checkFormatOptions("save", "delta", options, name, ROUTE);
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);
     const { context, overwritesDynamically } = this.#session;
     const call = { context, path: tablePath(table, name), site: new CallSite(name), signal: options.signal };
     const operation = { name: "WRITE", options: { ...options, partitionBy } } as const;
-    return this.#session.run(this.#node, call, async (query) =>
-      saveToDelta(
-        query.withBigintSums(),
-        withDynamicOverwrite(await openDelta(call, operation), overwritesDynamically),
-      ),
+    return this.#session.run(this.#node, call, (query) =>
+      countedDeltaSave(call, async (counted) => {
+        const target = withDynamicOverwrite(await openDelta(counted, operation), overwritesDynamically);
+        return saveToDelta(query.withBigintSums(), target);
+      }),
     );
   }
 
-  async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<void> {
+  async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<SaveResult> {
     const name = `write.${format}`;
     checkFormatOptions("save", format, options, name, ROUTE);
     const { signal, singleFile = false } = options;
@@ -156,7 +157,7 @@ export class DataFrameWriter<T> {
     const isDynamic = this.#session.overwritesDynamically && options.mode === "overwrite" && partitionBy.length > 0;
     const mode = isDynamic ? "overwritePartitions" : options.mode;
     const action = { site: new CallSite(name), signal };
-    await this.#session.run(this.#node, action, (query) =>
+    return this.#session.run(this.#node, action, (query) =>
       (format === "parquet" ? query.withBigintSums() : query).save(
         { ...settings, format },
         directory,

@@ -1,5 +1,6 @@
 /** The steps that all actions share: resolve a DataFrame, run its stages, and create the RDD of its result. */
 
+import type { SaveResult } from "volley";
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import { declareFacts, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
 import { findExistingTable } from "volley/formats";
@@ -193,7 +194,12 @@ export class BoundQuery {
     return measuredTable({ label: "shared", distributedFor, rdd, partitions, columns }, action);
   }
 
-  async save(settings: FileSettings, directory: string | URL, mode?: SaveMode, singleFile = false): Promise<void> {
+  async save(
+    settings: FileSettings,
+    directory: string | URL,
+    mode?: SaveMode,
+    singleFile = false,
+  ): Promise<SaveResult> {
     const { action } = this.#builder;
     const { context, site, signal } = action;
     const { format, partitionBy } = settings;
@@ -203,13 +209,14 @@ export class BoundQuery {
     );
     const output = { kind: "files", settings, partitionBy: table.keys.map(({ name }) => name), singleFile } as const;
     const options = { name: site.operator, mode, signal, singleFile };
-    await this.run(
+    const { rows, files, bytes } = await this.run(
       output,
       savedColumns(this.columns, settings, table, action),
       table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
       (rdd: RDD<OutputPiece>) =>
         saveFiles(rdd, directory, savePieces.bind(undefined, settings, savedKeys(this.columns, table)), options),
     );
+    return { rows, files, bytes };
   }
 
   /** Several threads do not keep the order of the rows that they write to partition directories. */

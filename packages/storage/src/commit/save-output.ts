@@ -7,6 +7,7 @@ import type { Warn } from "@volley/engine/lib/warning-codes.js";
 import { listingsOf } from "@volley/engine/lineage/input-listings.js";
 import { throwInvalid } from "@volley/engine/rdd/arguments.js";
 import type { JobRequest, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import { type SaveResult, saveResultOf } from "@volley/engine/rdd/save-result.js";
 import { acceptedOutputName, committedName } from "@volley/engine/runtime/files/output-name.js";
 import type { Output, PartFile } from "./output.js";
 import { isModulePath } from "./output-names.js";
@@ -34,7 +35,7 @@ export async function saveOutput(
   runJob: RunJob,
   output: Output,
   { isOnCluster, listAgain, warn, runCommit = (_, commit) => commit() }: SaveTools,
-): Promise<void> {
+): Promise<SaveResult> {
   if (mode === "overwritePartitions" && filesOf === undefined)
     throwInvalid(`${site.operator} writes no partition directories, so its mode cannot be "overwritePartitions"`);
   const begun = output.begin();
@@ -69,10 +70,12 @@ export async function saveOutput(
         );
     });
     rewrite.committed(files);
+    return saveResultOf(files);
   } catch (error) {
     const [start] = await Promise.allSettled([begun]);
     if (start.status === "fulfilled") return fail(error);
     if (mode !== "ignore" || !VolleyError.is(error, "OUTPUT_EXISTS")) throw error;
+    return saveResultOf([]);
   }
 }
 

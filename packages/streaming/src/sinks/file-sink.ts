@@ -81,7 +81,7 @@ export function fileSink<T = unknown>(
 
   async function save(batch: RDD<unknown>, target: string, mode?: SaveMode): Promise<void> {
     const rdd = writesText ? await withWallClockText(batch) : batch;
-    if (format === undefined) return rdd.saveAsTextFile(target, { mode });
+    if (format === undefined) return void (await rdd.saveAsTextFile(target, { mode }));
     // An empty batch gets no files. Without a schema they would have no columns, which other engines cannot read.
     const rows = (await rdd.isEmpty()) ? rdd.context.emptyRDD() : rdd;
     await rows[SAVE_METHODS[format]](target, { ...writerOptions, mode });

@@ -44,6 +44,7 @@ import {
 } from "@volley/engine/rdd/rdd-context.js";
 import { keepInputOf } from "@volley/engine/rdd/row-keeping.js";
 import type { Row } from "@volley/engine/rdd/row-types.js";
+import { type SaveResult, saveResultOf } from "@volley/engine/rdd/save-result.js";
 import { unionNode } from "@volley/engine/rdd/set-operations.js";
 import { createStageRunner, ProgramCache } from "@volley/engine/runtime/create-stage-runner.js";
 import type { MapOutput } from "@volley/engine/runtime/shuffle/map-output.js";
@@ -333,12 +334,14 @@ export class LocalContext implements RddServices {
     return explainJob(this.#plan({ node, sink: collect(), site }, await this.#all(node), new Map()));
   }
 
-  async saveOutput({ node, path, sink, site }: SaveRequest): Promise<void> {
+  async saveOutput({ node, path, sink, site }: SaveRequest): Promise<SaveResult> {
     if ([...this.store.files.keys()].some((file) => file.startsWith(`${path}/`))) {
       throw new VolleyError("OUTPUT_EXISTS", `${path} exists`);
     }
-    await this.runJob({ node: typeof node === "function" ? node(path) : node, sink: sink(path), site });
+    const results = await this.runJob({ node: typeof node === "function" ? node(path) : node, sink: sink(path), site });
     this.store.files.set(`${path}/_SUCCESS`, new Uint8Array(0));
+    const files = results.flat() as [name: string, bytes: number, crc32: number, rows: number][];
+    return saveResultOf(files.map(([, bytes, , rows]) => ({ rows, bytes })));
   }
 
   runComputation<T>(_: unknown, body: (isRecorded: boolean) => Promise<T>): Promise<T> {
