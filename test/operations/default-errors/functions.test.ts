@@ -198,18 +198,42 @@ describe("a foreach that edits its rows", () => {
     await expectRefusal("CAPTURE_MODIFIED", action(), "a row of `parallelize`", "rdd.map((row) => ({ ...row");
   });
 
-  it("may edit what Volley or a function has made", async () => {
+  it("fails for any rows if the edit is all that the function does", async () => {
+    const made = () => rows().map((row) => structuredClone(row));
+    const remedy = "const edited = rdd.map(";
+    await expectRefusal("CAPTURE_MODIFIED", made().foreach(repair), remedy, "functions.test.ts:");
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      made()
+        .cache()
+        .foreach((row) => Object.assign(row, { id: 0 })),
+      remedy,
+    );
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      byId().foreach((pair) => pair.pop()),
+      remedy,
+    );
+  });
+
+  it("may edit what Volley or a function has made, in order to use it", async () => {
+    const used = shared.vc.longAccumulator();
     await byId()
       .groupByKey()
-      .foreach(([, group]) => group.reverse());
-    await byId().foreach((pair) => pair.pop());
+      .foreach(([, group]) => used.add(group.reverse().length));
+    await byId().foreach((pair) => {
+      if (pair.pop() === undefined) throw new Error("a pair has a value");
+    });
     await rows()
       .union(rows().map((row) => structuredClone(row)))
       .filter(({ id }) => id < 0)
       .foreach(repair);
     await rows()
       .map((row) => ({ ...row }))
-      .foreach(repair);
+      .foreach((row) => {
+        repair(row);
+        used.add(1);
+      });
     const repaired = await rows()
       .map((row) => ({ ...row, tags: { price: row.tags.price ?? 0 } }))
       .collect();
@@ -240,6 +264,26 @@ describe("merges", () => {
     expect(await numbers(1).reduce(count)).toBe(4);
     expect(await pairs(1).foldByKey(0, addSquare).collect()).toEqual([["all", 30]]);
     expect(await pairs(1).reduceByKey(count).collect()).toEqual([["all", 4]]);
+  });
+
+  it("refuses a reducer that takes a partial result for one row", async () => {
+    const ones = (partitions: number) => shared.vc.range(0, 24, 1, partitions).map(() => ({ n: 1, total: 5 }));
+    type Total = { n: number; total: number };
+    const addOne = (a: Total, b: Total) => ({ n: a.n + 1, total: a.total + b.total });
+    const pairs = ones(2).keyBy(() => "all");
+    for (const action of [
+      () => pairs.reduceByKey(addOne).collect(),
+      () => pairs.reduceByKeyLocally(addOne),
+      () => ones(2).reduce(addOne),
+      () => ones(8).treeReduce(addOne),
+    ])
+      await expectRefusal("MERGE_DEPENDS_ON_PARTITIONS", action(), "f(a, f(b, c))", "summarizeByKey", "groupByKey");
+    expect(await ones(1).reduce(addOne)).toEqual({ n: 24, total: 120 });
+    // No key is in two partitions.
+    const halves = shared.vc.range(0, 8, 1, 2).map((id): [number, Total] => [id >> 2, { n: 1, total: 5 }]);
+    const totals = new Map([0, 1].map((key) => [key, { n: 4, total: 20 }]));
+    expect(await halves.reduceByKey(addOne).collectAsMap()).toEqual(totals);
+    expect(await halves.reduceByKeyLocally(addOne)).toEqual(totals);
   });
 
   it("allows a fold that rounds", async () => {

@@ -70,8 +70,16 @@ const NO_PATTERN_WRITES: WriteRule = (member, tree) => OWN_WRITES(member, tree);
 /** Like `OWN_WRITES`, but a `Date` without arguments is not allowed. */
 const NO_WRITES_OR_CLOCK: WriteRule = (member, tree) => OWN_WRITES(member, tree);
 
+/** Like `ARGUMENT_WRITES`, also with methods such as `push`. Helpers may not write, since they may be given captured data. */
+const ARGUMENT_EDITS: WriteRule = (member, tree) => ARGUMENT_WRITES(member, tree);
+
+/** For code that captures no data. Every object that it can reach is in its arguments, or is new. */
+const ANY_EDITS: WriteRule = () => true;
+
+const EDIT_RULES = [ARGUMENT_EDITS, ANY_EDITS];
+
 const results = new Map(
-  [OWN_WRITES, NO_PATTERN_WRITES, NO_WRITES_OR_CLOCK, ARGUMENT_WRITES, ELEMENT_WRITES].map((rule) => [
+  [OWN_WRITES, NO_PATTERN_WRITES, NO_WRITES_OR_CLOCK, ARGUMENT_WRITES, ELEMENT_WRITES, ...EDIT_RULES].map((rule) => [
     rule,
     new WeakMap<FunctionInfo, boolean>(),
   ]),
@@ -95,6 +103,19 @@ export function isRepeatable(value: ValueInfo): boolean {
 /** Whether a function has no side effects, apart from assignments to the members of its parameters. */
 export function affectsOnlyArguments(value: ValueInfo): boolean {
   return passes(value, ARGUMENT_WRITES);
+}
+
+/** Like `affectsOnlyArguments`, but the function may also change its arguments with `Object.assign` and methods such as `push`. */
+export function editsOnlyArguments(value: ValueInfo): boolean {
+  return EDIT_RULES.some((rule) => passes(value, rule));
+}
+
+/** Whether a function or one of its helpers has such a node. It must have passed one of the rules, which exclude recursion. */
+export function containsNode(value: ValueInfo, test: (node: AnyNode, info: FunctionInfo) => boolean): boolean {
+  if (value.kind !== "function") return false;
+  return (
+    value.tree?.nodes.some((node) => test(node, value) || containsNode(value.resolve(node) ?? DATA, test)) ?? false
+  );
 }
 
 /**
@@ -155,6 +176,7 @@ function isPure(node: AnyNode, info: FunctionInfo, tree: FunctionTree, writes: W
     case "CallExpression":
     case "NewExpression":
       if (writes === NO_WRITES_OR_CLOCK && readsClock(node, info)) return false;
+      if (EDIT_RULES.includes(writes) && isEdit(node, info)) return mayEdit(node, info, tree, writes);
       return isPureCall(node, info, tree) && !(writes === NO_PATTERN_WRITES && testsGivenPattern(node, info));
     case "ArrowFunctionExpression":
     case "FunctionExpression":
@@ -185,8 +207,23 @@ function isPureReference(
   if (isOperand && (info.resolve(parent) ?? info.globalPath(parent)) !== undefined) return true;
   if (tree.isWritten(node)) return false;
   const isCalled = tree.isCallee(node) || isCallback(node, info, tree);
+  if (external === "Object.assign") return EDIT_RULES.includes(writes) && tree.isCallee(node);
   if (typeof external === "string") return GLOBAL_CONSTANTS.has(external) || (PURE_GLOBALS.has(external) && isCalled);
-  return external.kind === "function" ? isCalled && passes(external, writes) : external.kind === "data";
+  if (external.kind !== "function") return external.kind === "data" && writes !== ANY_EDITS;
+  return isCalled && passes(external, writes === ARGUMENT_EDITS ? OWN_WRITES : writes);
+}
+
+function isEdit({ callee }: CallExpression | NewExpression, info: FunctionInfo): boolean {
+  if (callee.type !== "MemberExpression" || info.resolve(callee) !== undefined) return false;
+  return info.globalPath(callee) === "Object.assign" || WRITE_METHODS.has(String(staticKeyOf(callee)));
+}
+
+/** The call must be one that `isEdit` accepts. */
+function mayEdit(call: CallExpression | NewExpression, info: FunctionInfo, tree: FunctionTree, writes: WriteRule) {
+  const callee = call.callee as MemberExpression;
+  const object = info.globalPath(callee) === "Object.assign" ? call.arguments[0] : callee.object;
+  if (object === undefined || object.type === "SpreadElement") return false;
+  return /^(Array|Object|New)Expression$/.test(object.type) || writes({ ...callee, object }, tree);
 }
 
 function isPureCall({ callee, type }: CallExpression | NewExpression, info: FunctionInfo, tree: FunctionTree): boolean {
@@ -200,7 +237,10 @@ function isPureCall({ callee, type }: CallExpression | NewExpression, info: Func
   return READ_METHODS.has(method) || (WRITE_METHODS.has(method) && isOwn);
 }
 
-function readsClock({ type, callee, arguments: [first] }: CallExpression | NewExpression, info: FunctionInfo): boolean {
+export function readsClock(
+  { type, callee, arguments: [first] }: CallExpression | NewExpression,
+  info: FunctionInfo,
+): boolean {
   if (info.globalPath(callee) !== "Date") return false;
   return type === "CallExpression" || first === undefined || first.type === "SpreadElement";
 }

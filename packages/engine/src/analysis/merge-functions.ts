@@ -1,7 +1,25 @@
-/** Recognizes a function that counts its calls, where one that merges two values is needed. */
+/** Judges the source of a function that must merge two values. */
 
 import type { AnyNode } from "acorn";
-import { FunctionTree } from "./function-tree.js";
+import { containsNode, editsOnlyArguments, readsClock } from "./effects.js";
+import type { FunctionInfo, ValueInfo } from "./function-info.js";
+import { FunctionTree, staticKeyOf } from "./function-tree.js";
+
+const ROUNDING_NAMES: ReadonlySet<unknown> = new Set(["ceil", "floor", "round", "toFixed", "trunc"]);
+
+/**
+ * Whether a reducer can be tried on copies of its values: nothing notices the calls, and their results are exact. A sum that
+ * is rounded to cents at each step is right, although it depends on the grouping.
+ */
+export function mayTryReducer(f: ValueInfo): boolean {
+  const isInexact = (node: AnyNode, info: FunctionInfo) => {
+    if (node.type === "CallExpression" || node.type === "NewExpression") return readsClock(node, info);
+    if (node.type === "MemberExpression") return ROUNDING_NAMES.has(staticKeyOf(node));
+    if (node.type === "Identifier") return node.name === "parseInt";
+    return "operator" in node && /^(~|\|=?|>>>?=?)$/.test(node.operator);
+  };
+  return f.kind === "function" && editsOnlyArguments(f) && !containsNode(f, isInexact);
+}
 
 /**
  * Whether a function ignores its second argument and adds a constant to its first, as `(n) => n + 1` does. A function

@@ -95,6 +95,7 @@ class PipelineCompiler {
     this.#options = options;
     const analyzed = options.optimizations.has("copyElision") ? options.describe : () => UNKNOWN;
     this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"), analyzed);
+    this.#fn.describe = options.describe;
     this.#fn.elidesCopies = options.optimizations.has("copyElision");
     this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
     this.#run = runOfPipeline(request, options);

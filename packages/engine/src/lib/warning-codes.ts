@@ -21,13 +21,13 @@ export interface WarningRow {
 
 // biome-ignore format: one line for each warning
 export const WARNINGS = {
-  CAPTURE_MODIFIED: { kind: "error", doc: "A task modifies its copy of a captured variable, a property of `globalThis`, `process.exitCode`, or in `foreach` a row of `parallelize`, so the change is lost. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
+  CAPTURE_MODIFIED: { kind: "error", doc: "A task modifies its copy of a captured variable, a property of `globalThis`, `process.exitCode`, or in `foreach` a row of `parallelize`, so the change is lost. So does a function of `foreach` that only edits its row, wherever that comes from. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
   SHARED_DATA_MODIFIED: { kind: "error", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
   ACCUMULATOR_READ: { kind: "error", doc: "A task reads the value of an accumulator, of which it has only its own part. Read it on the driver, or number rows with `zipWithIndex`." },
   PENDING_WORK_CUT_OFF: { kind: "error", doc: "Work that tasks left pending was ended, because `stopTimeoutMs` had passed or it piled up. Await it in the task, or remove that option." },
   DRIVER_ONLY_CHANGE: { kind: "error", doc: "A package, a built-in object or a result of `vc.setup` was changed only on the driver. Make the change in `vc.setup`." },
   STALE_VARIABLES: { kind: "error", doc: "A checkpoint or the class of a row mixes the variables of two actions. Keep them constant, checkpoint before the first action, or build the RDD again." },
-  MERGE_DEPENDS_ON_PARTITIONS: { kind: "error", doc: "The function of a reduction or a fold cannot merge partial results. Use `aggregate` or `aggregateByKey`." },
+  MERGE_DEPENDS_ON_PARTITIONS: { kind: "error", doc: "The function of a reduction or a fold cannot merge partial results. Use [`summarizeByKey`](summaries.md), `groupByKey`, `aggregate` or `aggregateByKey`." },
   STRING_FLATTENED: { kind: "error", doc: "A function of `flatMap` returned a string. Return `[text]` for one row, or `[...text]` for one row per character." },
   TYPES_DIFFER: { kind: "error", doc: "The keys of a join, or the ids of a model, have different types and never match, or a `UNION` would turn a column's numbers into text. Convert one side." },
   COLUMN_BECOMES_TEXT: { kind: "loss", doc: "A constant in a `UNION`, such as `'total'`, makes all values of its column text. Cast the other side to say so." },

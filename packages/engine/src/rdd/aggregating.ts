@@ -17,7 +17,7 @@ import {
 } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { addCounts } from "./key-value.js";
-import { checkCounting, checkZero, refuseMerge } from "./merge-checks.js";
+import { checkCounting, checkZero, mergeOfReduced, refuseMerge } from "./merge-checks.js";
 import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -78,7 +78,7 @@ export abstract class Aggregating<T> extends RddBase {
         "reduce was called on an empty RDD; use aggregate to provide an initial value",
         "EMPTY_COLLECTION",
       );
-    return totals.reduce(onDriver(f, site)) as never;
+    return mergeOfReduced(this.services, f, site).all(totals) as never;
   }
 
   /**

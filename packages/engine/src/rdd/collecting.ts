@@ -224,7 +224,10 @@ export abstract class Collecting<T> extends RddBase {
       ? inOrder(make, this.node, { numPartitions: concurrency, remedy: "concurrency: Infinity" })
       : this.node;
     const isInOrder = concurrency === undefined ? order === "sorts" : isLimited;
-    const sink = foreach({ f, driverRows: driverRowsOf(this.node, site) }, isInOrder);
+    const sink = foreach(
+      { f, driverRows: driverRowsOf(this.node, site), place: `${site.place.file}:${site.place.line}` },
+      isInOrder,
+    );
     await this.services.jobs.runJob({ node, sink, site, options: { signal }, isFinal: true });
   }
 

@@ -46,6 +46,7 @@ export abstract class Combining<T> extends RddBase {
    * @param by the number of partitions, or a Partitioner; defaults to this RDD's partitioner or number of partitions
    * @example words.map((word) => [word, 1]).reduceByKey((a, b) => a + b)
    * @throws NOT_A_PAIR, UNSUPPORTED_KEY (from the task)
+   * @throws MERGE_DEPENDS_ON_PARTITIONS if partial results are merged, and `f` is found not to be associative
    * @see Spark's PairRDDFunctions.reduceByKey
    */
   reduceByKey(

@@ -14,6 +14,7 @@ import { partitionBy } from "../operators/shuffle/partition-by.js";
 import { requireActionOptions, requireFunction, requireRowFunction, throwInvalid } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { type Partitioning, requirePartitioning } from "./default-partitioner.js";
+import { mergeOfReduced } from "./merge-checks.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -163,7 +164,8 @@ export abstract class KeyValue<T> extends RddBase {
     const { services, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
     const parts = await services.jobs.runJob({ node, sink: reduceByKeyLocally(f), site, options });
-    return mapOfPairs(parts, onDriver(f, site)) as Map<never, never>;
+    const { first, next } = mergeOfReduced(services, f, site);
+    return mapOfPairs(parts, next, first) as Map<never, never>;
   }
 }
 

@@ -4,11 +4,22 @@ import { countsItsCalls } from "../analysis/merge-functions.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
 import { showValue } from "../lib/text/show-value.js";
 import { CHECKED_RESULTS_MAX, isUnchanged } from "../lib/zero-check.js";
+import { onDriver } from "../lineage/on-driver.js";
+import { MERGE_REMEDY, ReducerCheck } from "../runtime/aggregate/reducer-check.js";
 import type { RddBase } from "./rdd-base.js";
 import type { RddServices } from "./rdd-context.js";
 
 function refuse({ events }: RddServices, message: string): void {
-  events.postEvent({ kind: "warning", code: "MERGE_DEPENDS_ON_PARTITIONS", message });
+  events.postEvent({ kind: "warning", code: "MERGE_DEPENDS_ON_PARTITIONS", message: `${message}. ${MERGE_REMEDY}` });
+}
+
+/** Merges the results of a reducer's tasks on the driver. Each may be marked, so each must pass through one of these functions. */
+export function mergeOfReduced(services: RddServices, f: (a: never, b: never) => unknown, site: CallSite) {
+  const merge = onDriver(f, site);
+  const check = new ReducerCheck(merge, (message) => refuse(services, `${site}: ${message}`));
+  const first = (sent: unknown) => check.unmarked(sent);
+  const next = (total: unknown, sent: unknown) => merge(total, check.unmarked(sent, [total]));
+  return { first, next, all: ([head, ...others]: readonly unknown[]) => others.reduce(next, first(head)) };
 }
 
 /**

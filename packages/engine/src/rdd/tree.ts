@@ -14,7 +14,7 @@ import { type Fold, foldByPartition } from "../operators/shuffle/fold-by-partiti
 import { requireActionOptions, requireFunction, requireInteger, throwInvalidAt } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { estimatedPartitions } from "./default-partitioner.js";
-import { checkCounting, refuseMerge } from "./merge-checks.js";
+import { checkCounting, mergeOfReduced, refuseMerge } from "./merge-checks.js";
 import { ownZero } from "./own-zero.js";
 import { RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -58,7 +58,7 @@ export abstract class Tree<T> extends RddBase {
         "treeReduce was called on an empty RDD; use treeAggregate to provide an initial value",
         "EMPTY_COLLECTION",
       );
-    return totals.reduce(onDriver(f, site)) as never;
+    return mergeOfReduced(this.services, f, site).all(totals) as never;
   }
 
   /**

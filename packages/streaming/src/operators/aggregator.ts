@@ -39,6 +39,8 @@ export function folding(zero: unknown, seqOp: Combine, combOp: Combine): Aggrega
 /** Computes each key's total of one batch, combining on the map side. */
 export function combine(pairs: RDD<[unknown, unknown]>, aggregator: Aggregator, partitioner: Partitioner) {
   const { create, add, merge } = aggregator;
+  // Unlike combineByKey, this checks that the function can merge partial results.
+  if (aggregator.name === "reduce") return pairs.reduceByKey(merge, partitioner);
   return pairs.combineByKey(create as never, add as never, merge as never, partitioner) as RDD<[unknown, unknown]>;
 }
 

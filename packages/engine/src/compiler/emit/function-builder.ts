@@ -79,6 +79,8 @@ export class FunctionBuilder {
   readonly usesDictionaries: boolean;
   /** Describes a binding for the decision whether to copy its arguments. It is unknown if all copies must be made. */
   readonly analyzed: (owner: Owner, binding: number) => ValueInfo;
+  /** Describes a binding for a check, which must not depend on the optimizations. */
+  describe: FunctionBuilder["analyzed"];
   /** For variables that hold only some columns of a row: the complete row, which is what an error should show. */
   readonly completeRecords = new Map<string, Expression>();
   /** Code for the position of the current row in its file, while the loop over the rows of a reader is written. */
@@ -108,6 +110,7 @@ export class FunctionBuilder {
 
   constructor(isAsync: boolean, usesDictionaries: boolean, analyzed: FunctionBuilder["analyzed"]) {
     this.analyzed = analyzed;
+    this.describe = analyzed;
     this.usesDictionaries = usesDictionaries;
     this.isAsync = isAsync;
     this.#function.variables.set("$s", "0");

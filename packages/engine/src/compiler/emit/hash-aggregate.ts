@@ -70,6 +70,11 @@ export class HashAggregate<P> {
     return `if (${pool}.isDue) ${pool}.release(${this.#states});`;
   }
 
+  /** Code for the key whose state is being updated. */
+  get currentKey(): string {
+    return `${this.#keys}.keyAt(${this.#groupId})`;
+  }
+
   /** Adds one row. `record` is shown if that fails. */
   add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
     this.addValues(key, [value], record);

@@ -1,4 +1,6 @@
 import { affectsOnlyArguments, hasSideEffects } from "../../analysis/effects.js";
+import type { ValueInfo } from "../../analysis/function-info.js";
+import { mayTryReducer } from "../../analysis/merge-functions.js";
 import { UNUSED, type Use, useOfArgument } from "../../analysis/uses.js";
 import { writtenPaths } from "../../analysis/written-paths.js";
 import type { UsedParts } from "../../columnar/used-parts.js";
@@ -132,6 +134,19 @@ export class OperatorEmitter<P> {
   /** Whether the function `bindings[index]` is known to modify nothing but its arguments. */
   affectsOnlyArguments(index: number): boolean {
     return affectsOnlyArguments(this.#fn.analyzed(this.#owner, index));
+  }
+
+  /** @internal Returns what is known about `bindings[index]`. */
+  describe(index: number): ValueInfo {
+    return this.#fn.describe(this.#owner, index);
+  }
+
+  /** @internal Returns the name of a new `ReducerCheck` for `bindings[index]`, unless that function cannot be tried. */
+  reducerCheck(index: number): string | undefined {
+    if (!mayTryReducer(this.describe(index))) return undefined;
+    const check = this.let("check");
+    this.w.line(`${check} = t.tables.reducerCheck(${this.binding(index)});`);
+    return check;
   }
 
   /** Returns the use of pairs whose values are adopted, or else are the second argument of `bindings[index]`. */

@@ -120,16 +120,21 @@ function tooManyKeys(): VolleyError {
 /**
  * Collects the pairs of several partitions into a Map that compares keys by value (a plain Map if all keys are
  * primitives). Values with the same key are combined with `merge`, which assumes that keys are unique within each
- * partition. Without `merge`, the last value wins.
+ * partition. Without `merge`, the last value wins. The first value of a key passes through `start`.
  */
-export function mapOfPairs<K, V>(parts: readonly (readonly unknown[])[], merge?: (a: V, b: V) => V): Map<K, V> {
+export function mapOfPairs<K, V>(
+  parts: readonly (readonly unknown[])[],
+  merge?: (a: V, b: V) => V,
+  start?: (value: V) => V,
+): Map<K, V> {
   const pairs = parts as readonly (readonly (readonly [K, V])[])[];
   const map = pairs.some((part) => part.some(([key]) => isComposite(key))) ? new KeyMap<K, V>() : new Map<K, V>();
   for (const part of pairs) {
     const mayCollide = merge !== undefined && map.size > 0;
     for (const [key, value] of part) {
       if (map.size >= MAP_ENTRIES_MAX && !map.has(key)) throw tooManyKeys();
-      map.set(key, mayCollide && map.has(key) ? merge(map.get(key) as V, value) : value);
+      if (mayCollide && map.has(key)) map.set(key, merge(map.get(key) as V, value));
+      else map.set(key, start === undefined ? value : start(value));
     }
   }
   return map;

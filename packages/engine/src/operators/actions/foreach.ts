@@ -1,3 +1,4 @@
+import { containsNode, editsOnlyArguments, hasSideEffects } from "../../analysis/effects.js";
 import { UNUSED } from "../../analysis/uses.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
 import type { Sink, SinkFragments, SinkOperator } from "../../compiler/operator.js";
@@ -7,11 +8,20 @@ interface ForeachParams {
   readonly f: (row: never) => unknown;
   /** What `f` must not modify. */
   readonly driverRows: DriverRows | undefined;
+  /** That of the action, as `file:line`. */
+  readonly place: string;
 }
 
 function emitCalls(e: OperatorEmitter<ForeachParams>): SinkFragments {
-  const { driverRows } = e.params;
-  if (driverRows !== undefined) e.wrapBinding(0, (f) => `t.checks.watchRows(${f}, ${JSON.stringify(driverRows)})`);
+  const { driverRows, place } = e.params;
+  const f = e.describe(0);
+  // Such a function has no result but its edits, whereas one that throws may tidy a row in order to validate it.
+  const onlyEdits =
+    hasSideEffects(f) && editsOnlyArguments(f) && !containsNode(f, ({ type }) => type === "ThrowStatement");
+  const anyRows = onlyEdits && driverRows?.parts !== true ? { parts: true, place, isAnyRow: true } : undefined;
+  const watches = [driverRows, anyRows].filter((rows) => rows !== undefined).map((rows) => JSON.stringify(rows));
+  if (watches.length > 0)
+    e.wrapBinding(0, (code) => watches.reduce((inner, rows) => `t.checks.watchRows(${inner}, ${rows})`, code));
   return { lower: (ir, row) => ir.call(0, [row]), row: () => undefined, end: () => "t.block([])" };
 }
 

@@ -14,6 +14,7 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
     const totals = e.let("totals");
     const slot = e.let("slot");
     e.w.line(`${keys} = t.tables.keyIndex(); ${totals} = [];`);
+    const check = e.reducerCheck(0);
     return {
       capabilities: ["hashesWords"],
       use: e.useByReducer(0),
@@ -26,10 +27,16 @@ const reduceByKeyLocallyOperator: SinkOperator<ReduceByKeyLocallyParams> = {
         e.w.branch(
           `${slot} === ${totals}.length`,
           () => e.w.line(`${totals}.push(${e.adopt(value, [0]).name});`),
-          () => e.w.line(`${totals}[${slot}] = ${e.apply(0, [e.assign(`${totals}[${slot}]`), value], row).name};`),
+          () => {
+            const total = e.assign(`${totals}[${slot}]`);
+            if (check !== undefined)
+              e.w.line(`if (${check}.isSampling) ${check}.add(${keys}.keyAt(${slot}), ${total.name}, ${value.name});`);
+            e.w.line(`${totals}[${slot}] = ${e.apply(0, [total, value], row).name};`);
+          },
         );
       },
-      end: () => `t.blocks.tableBlock(${keys}, ${totals})`,
+      end: () =>
+        `t.blocks.tableBlock(${keys}, ${check === undefined ? totals : `${check}.markedStates(${keys}, ${totals})`})`,
     };
   },
 };

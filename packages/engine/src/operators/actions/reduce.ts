@@ -10,12 +10,12 @@ const reduceOperator: SinkOperator<ReduceParams> = {
   shape: "sink",
   bindings: ({ f }) => [f],
   emit(e) {
-    const { state, hasValue, fragments } = emitFold(e, 0, undefined);
-    return { ...fragments, end: () => `t.block(${hasValue} ? [${state.name}] : [])` };
+    const { sent, hasValue, fragments } = emitFold(e, 0, undefined, e.reducerCheck(0));
+    return { ...fragments, end: () => `t.block(${hasValue} ? [${sent}] : [])` };
   },
 };
 
-/** Reduces the rows of a partition, in order, to one row. Returns no row if the partition is empty. */
+/** Reduces the rows of a partition, in order, to one row. Returns no row if the partition is empty. Merge the rows with `mergeOfReduced`. */
 export function reduce(f: (a: never, b: never) => unknown): Sink<ReduceParams> {
   return { operator: reduceOperator, params: { f } };
 }

@@ -58,8 +58,18 @@ function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams):
   return [create, mergeValue, mergeCombiners, zero === undefined, checksZero, refusal, partitioner, mapSideCombine];
 }
 
+/** Returns the name of a `ReducerCheck` if the combiners are plain values, as in `reduceByKey`. A zero has a check of its own. */
+function emitReducerCheck<P extends CombineParams>(e: OperatorEmitter<P>): string | undefined {
+  const { create, zero, refusal } = e.params.aggregator;
+  return create === undefined && zero === undefined && refusal === undefined ? e.reducerCheck(MERGE_VALUE) : undefined;
+}
+
 /** Declares a table of combiners; rows added to it are values or, after map-side combining, combiners. */
-function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "values" | "combiners"): HashAggregate<P> {
+function emitCombiners<P extends CombineParams>(
+  e: OperatorEmitter<P>,
+  rows: "values" | "combiners",
+  reducerCheck: string | undefined,
+): HashAggregate<P> {
   const { create, zero } = e.params.aggregator;
   const newZero = rows === "values" && zero !== undefined ? e.let("newZero") : undefined;
   if (newZero !== undefined) e.w.line(`${newZero} = t.tables.copier(${e.binding(ZERO)});`);
@@ -68,18 +78,35 @@ function emitCombiners<P extends CombineParams>(e: OperatorEmitter<P>, rows: "va
     if (binding === MERGE_COMBINERS && check !== undefined) e.w.line(`${check}(${value.name});`);
     return e.apply(binding, [e.assign(state), value], value).name;
   };
-  return new HashAggregate(e, {
+  // The two sides of a shuffle may know different things about the function, so the reader always looks for marks.
+  const mayBeMarked = rows === "combiners" && create === undefined && zero === undefined;
+  const reader = mayBeMarked ? e.let("check") : undefined;
+  if (reader !== undefined) e.w.line(`${reader} = t.tables.reducerCheck(${e.binding(MERGE_VALUE)});`);
+  const unmarked = (value: Variable, earlier = "undefined") =>
+    reader === undefined
+      ? value
+      : e.assign(`typeof ${value.name} === "object" ? ${reader}.unmarked(${value.name}, ${earlier}) : ${value.name}`);
+  const table: HashAggregate<P> = new HashAggregate(e, {
     create(value) {
       if (newZero !== undefined) return mergeWith(MERGE_VALUE)(`${newZero}()`, value);
       // A combiner that has skipped the map side's table is still the value of a row.
-      if (rows === "combiners") return e.withOwnMembers(value, REDUCERS).name;
+      if (rows === "combiners") return e.withOwnMembers(unmarked(value), REDUCERS).name;
       const own = e.adopt(value, REDUCERS);
       return (create === undefined ? own : e.withOwnMembers(e.apply(CREATE, [own]), REDUCERS)).name;
     },
-    add: mergeWith(rows === "values" ? MERGE_VALUE : MERGE_COMBINERS),
-    merge: mergeWith(MERGE_COMBINERS),
+    add(state, value) {
+      if (rows === "combiners") return mergeWith(MERGE_COMBINERS)(state, unmarked(value, `[${state}]`));
+      if (reducerCheck !== undefined)
+        e.w.line(`if (${reducerCheck}.isSampling) ${reducerCheck}.add(${table.currentKey}, ${state}, ${value.name});`);
+      return mergeWith(MERGE_VALUE)(state, value);
+    },
+    merge(state, value) {
+      if (reducerCheck !== undefined) e.w.line(`${reducerCheck}.beforeOwnMerge(${table.currentKey});`);
+      return mergeWith(MERGE_COMBINERS)(state, value);
+    },
     mayBeNumbers: true,
   });
+  return table;
 }
 
 /** Returns the function to call with a combiner before it is merged into another. A key that needs no merge is right. */
@@ -106,8 +133,9 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
   partitions: partitioningCount,
   emitWrite(e) {
     if (!e.params.mapSideCombine) return emitKeyedWrite(e);
-    const table = emitCombiners(e, "values");
-    const { bypass, end } = emitCombinedWrite(e, table);
+    const reducerCheck = emitReducerCheck(e);
+    const table = emitCombiners(e, "values", reducerCheck);
+    const { bypass, end } = emitCombinedWrite(e, table, reducerCheck);
     const { create, zero } = e.params.aggregator;
     // A zero or a first combiner must be applied once per key and map task, so only plain values may skip the table.
     const mayBypass = create === undefined && zero === undefined;
@@ -125,7 +153,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     };
   },
   emitRead(e, next) {
-    const table = emitCombiners(e, e.params.mapSideCombine ? "combiners" : "values");
+    const table = emitCombiners(e, e.params.mapSideCombine ? "combiners" : "values", undefined);
     table.addBatches(`t.shuffle.segments(${e.taskInput()})`, "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },
@@ -139,7 +167,7 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {
-    const table = emitCombiners(e, "values");
+    const table = emitCombiners(e, "values", emitReducerCheck(e));
     table.addBatches(e.pairInput(0), "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
   },

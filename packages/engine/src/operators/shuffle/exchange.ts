@@ -49,10 +49,11 @@ export function emitKeyedWrite<P extends KeyedParams>(
   };
 }
 
-/** The map side of an exchange that aggregates in `table` first, and sends one state per key. */
+/** The map side of an exchange that aggregates in `table` first, and sends one state per key. `check` names a `ReducerCheck`. */
 export function emitCombinedWrite<P extends KeyedParams>(
   e: OperatorEmitter<P>,
   table: HashAggregate<P>,
+  check?: string,
 ): { readonly bypass: Bypass; end(): string } {
   const writer = e.let("writer");
   e.w.line(`${writer} = t.shuffle.segmentWriter(${emitNumPartitions(e)}, true);`);
@@ -63,6 +64,7 @@ export function emitCombinedWrite<P extends KeyedParams>(
   const numPartitions = emitHashPartitions(e);
   const writeTable = (keys: string, states: string): void => {
     table.packStates();
+    if (check !== undefined) e.w.line(`${states} = ${check}.markedStates(${keys}, ${states});`);
     if (numPartitions === undefined) return table.forEachInTable(writePair);
     e.w.line(`t.shuffle.writeTable(${writer}, ${keys}, ${states}, ${numPartitions});`);
   };

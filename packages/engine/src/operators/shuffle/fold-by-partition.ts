@@ -5,7 +5,6 @@
  */
 
 import { emitFold } from "../../compiler/emit/fold.js";
-import { variable } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
 import { SHUFFLE_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
@@ -49,21 +48,27 @@ const foldByPartitionOperator = defineOperator<FoldByPartitionParams, ExchangeOp
       return `${writer}.finish()`;
     };
     if (rows === undefined) return { ...merged.fragments, end: write };
-    const folded = emitFold(e, ROWS, rows.zero && ROWS + 1);
+    const folded = emitFold(e, ROWS, rows.zero && ROWS + 1, rows.zero ? undefined : e.reducerCheck(ROWS));
     return {
       ...folded.fragments,
       end() {
-        e.w.block(`if (${rows.zero === undefined ? folded.hasValue : "true"})`, () => merged.add(folded.state));
+        e.w.block(`if (${rows.zero === undefined ? folded.hasValue : "true"})`, () =>
+          merged.add(e.assign(folded.sent)),
+        );
         return write();
       },
     };
   },
   emitRead(e, next) {
     const { add, hasValue, state } = emitFold(e, MERGE, undefined);
+    const check = e.let("check");
+    e.w.line(`${check} = t.tables.reducerCheck(${e.binding(MERGE)});`);
     const batch = e.fresh("batch");
     const row = e.fresh("row");
     e.w.block(`for (const ${batch} of t.shuffle.segments(${e.taskInput()}))`, () =>
-      e.loop(`for (const ${row} of ${batch}.rows())`, () => add(variable(row))),
+      e.loop(`for (const ${row} of ${batch}.rows())`, () =>
+        add(e.assign(`${check}.unmarked(${row}, ${hasValue} ? [${state.name}] : undefined)`)),
+      ),
     );
     e.w.block(`if (${hasValue})`, () => next(state));
   },

@@ -9,12 +9,17 @@ import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { CHECKED_RESULTS_MAX, isUnchanged } from "../../lib/zero-check.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
+import { MERGE_REMEDY, ReducerCheck } from "../aggregate/reducer-check.js";
 import { JoinTable } from "../join/join-table.js";
 import { sampleKeyTypes } from "../join/sample-key-types.js";
 import { valueCopier } from "../rows/value-copier.js";
 import { MemoryWatch } from "../spill/memory-watch.js";
 import { SpilledPairs } from "../spill/spilled-pairs.js";
 import type { TaskIo } from "../task/task-io.js";
+
+function refuseMerge(message: string): void {
+  warnOnce("MERGE_DEPENDS_ON_PARTITIONS", `${message}. ${MERGE_REMEDY}`);
+}
 
 export class TaskTables {
   readonly entries = createAggregateStates;
@@ -62,15 +67,18 @@ export class TaskTables {
     return (result) => {
       checked++;
       if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return;
-      warnOnce(
-        "MERGE_DEPENDS_ON_PARTITIONS",
+      refuseMerge(
         "foldByKey also merges the results of partitions with its function, and merging one into the initial value changed it. The answer therefore depends on the partitions. Use aggregateByKey(zero, addValue, mergeResults), with a zero that changes nothing",
       );
     };
   }
 
   mergeRefusal(message: string): () => void {
-    return () => warnOnce("MERGE_DEPENDS_ON_PARTITIONS", message);
+    return () => refuseMerge(message);
+  }
+
+  reducerCheck(f: (a: unknown, b: unknown) => unknown): ReducerCheck {
+    return new ReducerCheck(f, refuseMerge);
   }
 
   /** Appends without spread syntax, which would overflow the stack for a long array. */

@@ -46,7 +46,7 @@ function blockCopier(value: object, classes: ClassRegistry): () => unknown {
 }
 
 /** Whether the value is a small tree of arrays, plain objects, Maps, Sets and Dates. */
-function isSimple(value: unknown, seen: Set<object>): boolean {
+export function isSimple(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
   if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
   seen.add(value);

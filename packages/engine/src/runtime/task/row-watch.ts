@@ -1,4 +1,4 @@
-/** Fails a `foreach` that modifies a row of `parallelize`, because the driver's array does not change. */
+/** Fails a `foreach` that modifies a row of `parallelize`, because the driver's array does not change, or that does nothing but modify its rows. */
 
 import { isClient } from "../../closure/clients.js";
 import { StateSnapshot } from "../../closure/state-snapshot.js";
@@ -6,7 +6,7 @@ import { originOf } from "../../closure/value-origins.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { isPlainObject, isReference } from "../../lib/values/plain-object.js";
 import { failTask } from "./fail-task.js";
-import { modifiedRow } from "./state-messages.js";
+import { lostEdit, modifiedRow } from "./state-messages.js";
 import { TaskContext } from "./task-context.js";
 
 /** Whether a value is the driver's own object. For an array that Volley has made, it says so of each member, or of all. */
@@ -16,6 +16,8 @@ export interface DriverRows {
   readonly parts: DriverParts;
   /** That of the action, as `file:line`. */
   readonly place: string;
+  /** Set if the rows are watched wherever they come from, because the edit is all that the function does. */
+  readonly isAnyRow?: boolean;
 }
 
 /** Plain data beyond these limits, which may have a cycle or be sparse, gets a general snapshot. */
@@ -27,8 +29,9 @@ const HELD_ROWS_MAX = 1_000_000;
 type RowFunction = (row: unknown, ...others: never[]) => unknown;
 
 /** Returns a function that calls `f`, and compares each row before and after the call. */
-export function watchRows<F extends RowFunction>(f: F, { parts, place }: DriverRows): F {
-  const check = (snapshot: RowSnapshot) => snapshot.hasChanged() && failTask("CAPTURE_MODIFIED", modifiedRow(place));
+export function watchRows<F extends RowFunction>(f: F, { parts, place, isAnyRow }: DriverRows): F {
+  const message = isAnyRow ? lostEdit(place) : modifiedRow(place);
+  const check = (snapshot: RowSnapshot) => snapshot.hasChanged() && failTask("CAPTURE_MODIFIED", message);
   const watched: RowFunction = (row, ...others) => {
     if (!isReference(row)) return f(row, ...others);
     const snapshot = new RowSnapshot(row, parts);

@@ -17,6 +17,10 @@ export function modifiedRow(place: string): string {
   return `a task modifies a row of \`parallelize\`, which is a copy, so the driver's array does not change. Return the changed row instead: rows = await rdd.map((row) => ({ ...row, price })).collect(). If the driver does not need the change, make it in a copy: const own = { ...row } (${place})`;
 }
 
+export function lostEdit(place: string): string {
+  return `a task modifies a row in foreach, and does nothing else, so the edit is lost: later actions get the rows as they were. Return the changed row instead, and go on with the result: const edited = rdd.map((row) => ({ ...row, price })) (${place})`;
+}
+
 export function modifiedBroadcast(label: string, place: string): string {
   return `a task modifies the value of the broadcast ${label}, which only the later tasks of the same slot see, so results depend on where tasks run. Copy the value before you change it (${place})`;
 }

@@ -1,0 +1,64 @@
+/** Compares the results of two groupings of the same values, as loosely as right reducers need. */
+
+import { isDate, isReference } from "./values/plain-object.js";
+
+/** A bound on the results alone would refuse addition: amounts that cancel give 0 in one grouping, and 7e-15 in the other. */
+const TOLERANCE = 1e-4;
+
+/**
+ * Whether two trees of plain data are equal, apart from the order of lists and from rounding. Two numbers may differ by 1e-4
+ * of the largest number that the inputs have in the same place, or of their own size.
+ */
+export function resultsAgree(left: unknown, right: unknown, inputs: readonly unknown[]): boolean {
+  const numbersAgree = (a: number, b: number, here: readonly unknown[]): boolean => {
+    // A derived field may be NaN by rounding, as the root of a variance of -1e-17 is.
+    if (a === b || Number.isNaN(a) || Number.isNaN(b)) return true;
+    // A place that is missing or zero in all inputs is computed from other places, with their rounding errors.
+    const scale = largestIn(here) || (Number.isInteger(a) && Number.isInteger(b) ? 0 : largestIn(inputs));
+    return Math.abs(a - b) <= TOLERANCE * Math.max(scale, Math.min(Math.abs(a), Math.abs(b)));
+  };
+
+  const listsAgree = (a: readonly unknown[], b: readonly unknown[], here: readonly unknown[]): boolean => {
+    if (a.length !== b.length) return false;
+    if (a.every((item, at) => agree(item, b[at], membersAt(here, at)))) return true;
+    const unmatched = [...b];
+    return a.every((item) => {
+      const at = unmatched.findIndex((other) => agree(item, other, []));
+      return at >= 0 && unmatched.splice(at, 1).length > 0;
+    });
+  };
+
+  const agree = (a: unknown, b: unknown, here: readonly unknown[]): boolean => {
+    if (a === b) return true;
+    if (typeof a !== typeof b) return false;
+    if (isNumeral(a) && isNumeral(b)) return numbersAgree(Number(a), Number(b), here);
+    if (!isReference(a) || !isReference(b)) return false;
+    if (isDate(a) && isDate(b)) return Object.is(a.getTime(), b.getTime());
+    if (isIterable(a) && isIterable(b)) return listsAgree([...a], [...b], here);
+    const names = Object.keys({ ...a, ...b });
+    return names.every((name) => agree(Reflect.get(a, name), Reflect.get(b, name), membersAt(here, name)));
+  };
+
+  return agree(left, right, inputs);
+}
+
+function isIterable(value: object): value is Iterable<unknown> {
+  return Symbol.iterator in value;
+}
+
+/** A reducer of CSV fields may keep its total as text. */
+function isNumeral(value: unknown): boolean {
+  return typeof value === "number" || (typeof value === "string" && value !== "" && Number.isFinite(Number(value)));
+}
+
+function membersAt(values: readonly unknown[], key: string | number): unknown[] {
+  return values.map((value) => (isReference(value) ? Reflect.get(value, key) : undefined));
+}
+
+/** Returns the largest finite magnitude, or 0. */
+function largestIn(value: unknown): number {
+  if (isNumeral(value)) return Number.isFinite(Number(value)) ? Math.abs(Number(value)) : 0;
+  if (!isReference(value)) return 0;
+  const members = isIterable(value) ? [...value] : Object.values(value);
+  return members.reduce((largest: number, member) => Math.max(largest, largestIn(member)), 0);
+}
