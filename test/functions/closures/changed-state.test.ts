@@ -8,7 +8,7 @@ import { expect, it } from "vitest";
 import { temporaryDirectory } from "../../kit/marker-files.ts";
 import { PACKAGE_ENTRY } from "../../kit/script-process.ts";
 
-const LOST = "return the value.*accumulator.*for nothing else.*from-a-loop";
+const LOST = "return the value.*accumulator.*from-a-loop";
 const CLIENT = "creates its own.*vc.setup";
 const LARGE = "Array.from({ length: 12000 }, (_, id) => ({ id, name: NaN, tags: [], at: { x: id / 7 } }))";
 

@@ -39,8 +39,35 @@ describe("captured state", () => {
     const flagging = payments.foreach((id) => {
       if (id === 79) accounts.get(id)!.isFlagged = true;
     });
-    await expectRefusal("CAPTURE_MODIFIED", flagging, "`accounts`");
+    await expectRefusal("CAPTURE_MODIFIED", flagging, "`accounts` at `.get(key).isFlagged`");
     expect(await payments.filter((id) => accounts.get(id)!.isFlagged).count()).toBe(0);
+  });
+
+  it("shows the path that has changed, and only the remedies for that kind of value", async () => {
+    const { vc } = shared;
+    const rows = vc.range(0, 4, 1, 2);
+    const state = { known: new Map<number, number>(), list: [0], days: [{ close: 1, isAbove: true }] };
+    const messageOf = (f: (n: number) => unknown) =>
+      rows
+        .map(f)
+        .count()
+        .then(String, ({ message }) => message);
+    const ofMap = await messageOf((n) => state.known.set(n, n));
+    expect(ofMap).toMatch(/`state` at `.known`.*vc.setup\(\(\) => new Map\(\)\)/s);
+    expect(ofMap).not.toMatch(/scratch|mapPartitions/i);
+    const ofList = await messageOf((n) => state.list.push(n));
+    expect(ofList).toMatch(/`state` at `.list`.*toSorted\(\).*vc.resource\(\(\) => \[0, 1\]\), and memo.get\(\)/s);
+    expect(ofList).not.toContain("new Map");
+
+    const daysAbove = ({ days }: typeof state, level: number) => {
+      for (const day of days) day.isAbove = day.close > level;
+      return days.filter((day) => day.isAbove).length;
+    };
+    expect(await messageOf((n) => daysAbove(state, n))).toMatch(
+      /`state` at `.days\[i\].isAbove`.*Scratch data.*vc.resource/s,
+    );
+    const scratch = vc.resource(() => state);
+    expect(await rows.map((n) => daysAbove(scratch.get(), n)).collect()).toEqual([1, 0, 0, 0]);
   });
 
   it("runs the remedies for memos, lazy tables, scratch variables and counters of a partition", async () => {
@@ -48,15 +75,12 @@ describe("captured state", () => {
     const rows = vc.range(0, 4, 1, 2);
     let table: number[] | undefined;
     const squares = () => (table ??= [0, 1, 4, 9]);
-    const remedies = [
-      "vc.setup(() => new Map())",
-      "vc.resource(() => [0, 1])",
-      "memo.get()",
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      rows.map((n) => squares()[n]).collect(),
       "call its function once",
-      "toSorted()",
       "mapPartitions",
-    ];
-    await expectRefusal("CAPTURE_MODIFIED", rows.map((n) => squares()[n]).collect(), ...remedies);
+    );
     squares();
     expect(await rows.map((n) => squares()[n]).collect()).toEqual([0, 1, 4, 9]);
     const map = await vc.setup(() => new Map<number, number>());

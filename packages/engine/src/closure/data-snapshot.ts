@@ -20,7 +20,12 @@ export interface DataRules {
 }
 
 /** `grown` means that members were added, or that null or undefined ones got a value, and that nothing else happened. */
-export type DataChange = readonly [object: object, kind: "grown" | "modified", membersBefore: number];
+export type DataChange = readonly [
+  object: object,
+  kind: "grown" | "modified",
+  membersBefore: number,
+  firstChanged: number,
+];
 
 /** One array for a large table would be copied again and again while it grows. */
 const PAGE_VALUES = 8_192;
@@ -75,8 +80,10 @@ export class DataSnapshot {
         const count = page[at + 1] as number;
         const members = membersOf(object, this.#records);
         const kind = compare(members, page, at + 2, count);
-        if (kind !== undefined && counts([object, kind, count], addedMembers(members, page, at + 2, count)))
-          return true;
+        if (kind !== undefined) {
+          const first = firstChanged(members, page, at + 2, count);
+          if (counts([object, kind, count, first], addedMembers(members, page, at + 2, count))) return true;
+        }
         at += 2 + count;
       }
     }
@@ -105,6 +112,13 @@ function compare(
     hasGrown = true;
   }
   return hasGrown ? "grown" : undefined;
+}
+
+/** Returns the index of the first member that is different or new, or -1 if members have been removed. */
+function firstChanged(members: readonly unknown[], page: unknown[], start: number, count: number): number {
+  return members.length < count
+    ? -1
+    : members.findIndex((member, i) => i >= count || page[start + i] !== compact(member));
 }
 
 function addedMembers(members: readonly unknown[], page: unknown[], start: number, count: number): unknown[] {

@@ -3,7 +3,7 @@
  * several times as much as the comparison. So a copy that a task has left unchanged serves the slot's next task of the stage.
  */
 
-import { DataSnapshot } from "./data-snapshot.js";
+import { type DataChange, DataSnapshot } from "./data-snapshot.js";
 
 /** A smaller table is as quick to decode as to look up. */
 const TABLE_BYTES_MIN = 16 << 10;
@@ -38,8 +38,8 @@ export class ReusedTable {
     return this.#snapshot?.valueCount ?? 0;
   }
 
-  hasChanged(): boolean {
-    return this.#snapshot?.hasChange(() => true) ?? false;
+  hasChange(counts: (change: DataChange) => boolean): boolean {
+    return this.#snapshot?.hasChange(counts) ?? false;
   }
 }
 

@@ -10,10 +10,12 @@
 import { types } from "node:util";
 import { enumNameOf } from "../lib/values/enum-members.js";
 import { isPlainObject, isReference } from "../lib/values/plain-object.js";
-import { DataSnapshot } from "./data-snapshot.js";
+import { type DataChange, DataSnapshot } from "./data-snapshot.js";
 import { Cell } from "./deserialize.js";
+import { privateValuesOf } from "./deserialize-classes.js";
 import { NameCounts } from "./name-counts.js";
 import { type Change, type Contents, changesOf, contentsOf } from "./object-contents.js";
+import { pathTo } from "./path-to.js";
 import { ReusedTable } from "./reused-tables.js";
 import { originOf } from "./value-origins.js";
 
@@ -28,6 +30,9 @@ interface Entry {
 
 export type StateChange = "program" | "package" | "filled";
 
+/** What has changed. A `variable` was assigned, and an `unset` one had no value before. A `field` belongs to an object. */
+export type ChangedKind = "variable" | "unset" | "field" | "array" | "collection" | "package";
+
 export class StateSnapshot {
   /** The shared objects at which the snapshot has stopped, such as broadcasts. */
   readonly shared: object[] = [];
@@ -37,9 +42,13 @@ export class StateSnapshot {
   readonly #tables = new Set<ReusedTable>();
   #areTablesUnchanged = false;
   readonly #sampledCount: number;
+  readonly #root: unknown;
+  /** What the last comparison has found in the program's data. */
+  #lastChange: DataChange | undefined;
 
   /** Objects in `seen` belong to another snapshot, and this one adds its own. */
   constructor(value: unknown, packageValues: readonly unknown[], seen: Set<object>) {
+    this.#root = value;
     const sampled = new Set<unknown>(packageValues);
     const sample = (object: object) => {
       if (originOf(object) === "shared") this.shared.push(object);
@@ -113,7 +122,12 @@ export class StateSnapshot {
    * else has changed, the result is then "filled".
    */
   findChange(isWritten: boolean, mayFill: (value: unknown) => boolean): StateChange | undefined {
-    this.#areTablesUnchanged = ![...this.#tables].some((table) => table.hasChanged());
+    this.#lastChange = undefined;
+    const note = (change: DataChange) => {
+      this.#lastChange = change;
+      return true;
+    };
+    this.#areTablesUnchanged = ![...this.#tables].some((table) => table.hasChange(note));
     if (!this.#areTablesUnchanged) return "program";
     let isFilled = false;
     const counts = (holder: object, added: readonly unknown[]) => {
@@ -123,17 +137,37 @@ export class StateSnapshot {
       isFilled ||= added.length > 0;
       return false;
     };
-    if (this.#data.hasChange(([object, kind], added) => kind === "modified" || counts(object, added))) return "program";
+    if (this.#data.hasChange((it, added) => (it[1] === "modified" || counts(it[0], added)) && note(it)))
+      return "program";
     const ofPackages = new Set<Change>();
     for (const { object, before, isOfPackage } of this.#entries) {
       for (const [change, value] of changesOf(object, before)) {
         if (isOfPackage && !isWritten) ofPackages.add(change);
-        else if (change !== "fill" || counts(object, isOfPackage ? [] : [value])) return "program";
+        else if (change !== "fill" || counts(object, isOfPackage ? [] : [value])) {
+          if (!isOfPackage) note([object, change === "fill" ? "grown" : "modified", 0, -1]);
+          return "program";
+        }
       }
     }
     if (this.#names.haveGrown() || (ofPackages.has("number") && !ofPackages.has("other"))) return "package";
     return isFilled ? "filled" : undefined;
   }
+
+  /** Describes the change that `findChange` has just found. The path leads from the variable to it. */
+  describeChange(): { readonly kind: ChangedKind; readonly path: string } {
+    if (this.#lastChange === undefined) return { kind: "package", path: "" };
+    const [object, change, , index] = this.#lastChange;
+    const kind = kindOf(object, change);
+    // Private fields come first among the members.
+    const key = kind === "field" ? Object.keys(object)[index - privateValuesOf(object).length] : undefined;
+    return { kind, path: pathTo(this.#root, object, key) };
+  }
+}
+
+function kindOf(object: object, change: DataChange[1]): ChangedKind {
+  if (object instanceof Cell) return change === "grown" ? "unset" : "variable";
+  if (Array.isArray(object) || ArrayBuffer.isView(object)) return "array";
+  return types.isMap(object) || types.isSet(object) ? "collection" : "field";
 }
 
 function isContainer(object: object): boolean {

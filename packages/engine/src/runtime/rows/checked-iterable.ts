@@ -11,7 +11,7 @@ export function checkedIterable(value: unknown): Iterable<unknown> {
   }
   throw new VolleyError(
     "NOT_ITERABLE",
-    `the function must return an iterable (an array, a Set, a generator, ...), but returned ${describeKind(value)}`,
+    `the function must return an iterable (an array, a Set, a generator, ...), but returned ${describeKind(value)}. Return [value] for one row, and [] for none`,
   );
 }
 

@@ -163,11 +163,11 @@ export class StateWatch {
     else if (change !== undefined) this.#report(watch);
   }
 
-  #report({ variable: { label, place }, subject, onChange }: Watch): void {
+  #report({ variable: { label, place }, subject, snapshot, onChange }: Watch): void {
     onChange?.();
     if (subject === "broadcast") return failAtSharedData(this.#io, modifiedBroadcast(label, place));
     if (subject === "global" && stopsAt("CAPTURE_MODIFIED")) this.#io.state.needsNewThread = true;
-    failTask("CAPTURE_MODIFIED", modifiedCopy(label, place));
+    failTask("CAPTURE_MODIFIED", modifiedCopy(label, place, snapshot.describeChange()));
   }
 }
 
