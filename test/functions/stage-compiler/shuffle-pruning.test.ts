@@ -150,6 +150,30 @@ it("fails, instead of mixing two versions, if the file has changed before the sh
   await expect(lettersOf(joined)).rejects.toThrow(/has changed since it was listed.*read again.*call cache\(\)/s);
 });
 
+it.each([
+  ["jsonFile", (log) => vc.jsonFile<Order>(log)],
+  ["textFile", (log) => vc.textFile(log).map((line) => JSON.parse(line))],
+])("reads the listed lines again after the log of %s has grown, unless they have changed too", async (name, read) => {
+  const log = join(directory, `${name}.log`);
+  const text = `${readFileSync(path, "utf8")}\n`;
+  writeFileSync(log, text);
+  const [joined, other] = [joinedFrom(read(log)), joinedFrom(read(log))];
+  expect((await measured(() => totalOf(joined))).bytes).toBeLessThan(LETTERS / 5);
+  await totalOf(other);
+  appendFileSync(log, text);
+  expect(await lettersOf(joined)).toBe(LETTERS);
+  writeFileSync(log, text.replace("note 0", "NOTE 0") + text);
+  await expect(lettersOf(other)).rejects.toThrow("has changed since it was listed");
+});
+
+it("keeps whole rows before a save replaces the input", async () => {
+  const table = join(directory, "replaced");
+  await vc.parallelize(ORDERS, 2).saveAsJsonFile(table);
+  const joined = joinedFrom(vc.jsonFile<Order>(table));
+  await joined.map(([, [order]]) => ({ total: order.total })).saveAsJsonFile(table, { mode: "overwrite" });
+  expect(await lettersOf(joined)).toBe(LETTERS);
+});
+
 it("keeps the shuffle for a count, and after explain", async () => {
   const moved = join(directory, "moved.json");
   writeFileSync(moved, readFileSync(path));

@@ -122,7 +122,7 @@ export class ContextServices implements RddServices, DriverOwner {
       listeners,
       events,
     });
-    const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules, events });
+    const actions = new Actions({ driver, runner, checkpoints, classes, fileSystem, modules, events, stored });
 
     this.context = context;
     this.parallelism = parallelism;

@@ -7,6 +7,7 @@ import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { checkedAt } from "@volley/engine/lib/call-sites/call-site-errors.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import type { JobRequest, JobServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { SaveResult } from "@volley/engine/rdd/save-result.js";
@@ -33,6 +34,7 @@ interface ActionParts {
   readonly fileSystem: DriverFileSystem;
   readonly modules: LazyModules;
   readonly events: ActionFailures;
+  readonly stored: { prunedShuffles(): readonly RddNode[] };
 }
 
 export class Actions implements JobServices, CheckpointJobs {
@@ -95,8 +97,8 @@ export class Actions implements JobServices, CheckpointJobs {
   }
 
   saveOutput(request: SaveRequest): Promise<SaveResult> {
-    const { driver, fileSystem, events } = this.#parts;
-    return runSave(request, this, driver, fileSystem).catch((error: unknown) => {
+    const { driver, fileSystem, events, stored } = this.#parts;
+    return runSave(request, this, driver, fileSystem, () => stored.prunedShuffles()).catch((error: unknown) => {
       events.actionFailed(request.site, error);
       throw error;
     });

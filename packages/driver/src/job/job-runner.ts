@@ -32,6 +32,7 @@ import type { ToolsFor } from "../stored/metadata-store.js";
 import type { Outcome } from "../stored/result-use.js";
 import { ActionCall, type JobLabels, throwIfAborted } from "./action-call.js";
 import { noteEarlierValues } from "./earlier-values.js";
+import { GrownInputs } from "./grown-inputs.js";
 import { type CaptureParts, JobCapture } from "./job-capture.js";
 import { currentEnvironment } from "./job-environment.js";
 import type { JobPlanner } from "./job-planner.js";
@@ -52,7 +53,7 @@ export interface JobRunnerParts extends CaptureParts {
   readonly driver: Driver;
   readonly planner: JobPlanner;
   readonly sources: SourceStore;
-  readonly fileSystem: Pick<DriverFileSystem, "listSplits">;
+  readonly fileSystem: Pick<DriverFileSystem, "listSplits" | "prefixOf">;
   readonly scope: { labels(): JobLabels };
   readonly events: ActionFailures;
 }
@@ -62,6 +63,7 @@ type AccumulatorWatcher = (updates: readonly AccumulatorUpdate[], partition: num
 export class JobRunner {
   readonly #parts: JobRunnerParts;
   readonly #rowsRead: RowsRead;
+  readonly #grownInputs: GrownInputs;
   /** The captures of actions that run more than one job. */
   readonly #actionToWatcher = new WeakMap<object, AccumulatorWatcher>();
   readonly #actionToCapture = new WeakMap<object, JobCapture>();
@@ -71,6 +73,7 @@ export class JobRunner {
   constructor(parts: JobRunnerParts) {
     this.#parts = parts;
     this.#rowsRead = new RowsRead(parts.driver);
+    this.#grownInputs = new GrownInputs(parts);
   }
 
   /**
@@ -137,6 +140,7 @@ export class JobRunner {
     await request.after;
     if (call.use.removals.length > 0) await Promise.all(call.use.removals);
     await this.#prepare(request, call);
+    if (this.#grownInputs.hasFiles) await this.#grownInputs.follow(request.node);
     const partitions = metadata.requestedPartitions(request);
     const delivered = new Set<number>();
     for (let recoveries = 0; ; recoveries++) {
@@ -146,11 +150,13 @@ export class JobRunner {
       let job = planner.plan(request, call, scope, remaining);
       for (; job === undefined; job = planner.plan(request, call, scope, remaining)) await this.#nextJobEnd(call);
       try {
-        await this.#submit(job, remaining, request, call, (partition, bytes) => {
+        const running = this.#submit(job, remaining, request, call, (partition, bytes) => {
           if (delivered.size === 0) this.#rowsRead.check(delivered, job);
           delivered.add(partition);
           onResult(partition, bytes);
         });
+        const isPruned = job.stages.some(({ writtenUse }) => writtenUse !== undefined);
+        await (isPruned ? Promise.all([running, this.#grownInputs.note(request.node)]) : running);
         if (remaining.length < partitions.length) this.#rowsRead.check(delivered, job);
         return partitions;
       } catch (error) {

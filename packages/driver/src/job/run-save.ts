@@ -2,6 +2,7 @@
 
 import { withCallSite } from "@volley/engine/lib/call-sites/call-site-errors.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { JobServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
@@ -10,12 +11,14 @@ import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import { asCancellation } from "../errors/job-errors.js";
 import { formatBytes, formatCount } from "../observe/units.js";
 import type { Driver } from "../runtime/driver.js";
+import { completeShufflesOfTarget } from "./replaced-inputs.js";
 
 export async function runSave(
   request: SaveRequest,
   jobs: Pick<JobServices, "runJob">,
   driver: Driver,
   fileSystem: DriverFileSystem,
+  prunedShuffles: () => readonly RddNode[],
 ): Promise<SaveResult> {
   driver.assertRunning();
   const { path, site } = request;
@@ -37,14 +40,16 @@ export async function runSave(
         isOnCluster: cluster !== undefined,
         listAgain: (listed, listing) => fileSystem.listAgain(listed, listing),
         warn: driver.warn,
-        runCommit: (files, commit) =>
-          driver.commit(path, async () => {
+        runCommit: async (files, commit) => {
+          await completeShufflesOfTarget(request, prunedShuffles, jobs);
+          await driver.commit(path, async () => {
             hasBegunCommit = true;
             await commit();
             const size = formatBytes(files.reduce((sum, { bytes }) => sum + bytes, 0));
             const message = `${site} committed ${formatCount(files.length)} files (${size}) to ${path}`;
             driver.events.append({ kind: "log", level: "info", message });
-          }),
+          });
+        },
       });
     return await withStorageSignal(signal, save).finally(withdraw);
   } catch (error) {

@@ -96,6 +96,15 @@ export class SourceStore {
       this.#parts.driver.putBlock({ kind: "source", rddId, partition }, block);
   }
 
+  /** Drops the executors' copies of slices that have been changed in place. */
+  async serveAgain(rddId: number): Promise<void> {
+    const blocks = this.#rddIdToBlocks.get(rddId);
+    if (blocks === undefined) return;
+    const removed = this.#parts.driver.removeSource(rddId);
+    this.serve(rddId, blocks);
+    await removed;
+  }
+
   /** Decodes the rows of a source that is served, one slice at a time. */
   *rowsOf(rddId: number): Iterable<unknown> {
     for (const block of this.#rddIdToBlocks.get(rddId) ?? []) yield* decodeRows(block(), this.#parts.classes);

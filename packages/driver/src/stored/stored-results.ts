@@ -269,6 +269,14 @@ export class StoredResults<Capture extends CapturedValues = CapturedValues> {
     return results.some((result) => result.deref()?.mapStage?.stage.parentShuffleIds.includes(id));
   }
 
+  /** Returns the exchanges whose shuffles lack fields, which a later action would read from their inputs again. */
+  prunedShuffles(): RddNode[] {
+    return [...this.#shuffleIdToResult.values()].flatMap((reference) => {
+      const result = reference.deref();
+      return (result?.mapStage?.stage.writtenUse && nodeOf(result)) ?? [];
+    });
+  }
+
   wasOutgrown(shuffleId: number): boolean {
     return this.#shuffleIdToResult.get(shuffleId)?.deref()?.isOutgrown === true;
   }
