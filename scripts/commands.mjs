@@ -62,6 +62,10 @@ export const COMMANDS = {
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/rdd/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/rdd/calls.ts"),
     trees: command("cached syntax trees next to their JSON and to structured clones", "run bench/rdd/trees.ts"),
+    summaries: command(
+      "summarizeByKey next to a reducer by hand, a loop and Spark, and the check of reducers",
+      "run bench/rdd/summaries.ts",
+    ),
     durable: command("durable next to saveAsObjectFile, and a rerun", "run bench/rdd/durable.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/libraries/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/rdd/formats.ts"),
