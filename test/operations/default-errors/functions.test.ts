@@ -66,7 +66,7 @@ describe("captured state", () => {
     expect(await messageOf((n) => daysAbove(state, n))).toMatch(
       /`state` at `.days\[i\].isAbove`.*Scratch data.*vc.resource/s,
     );
-    const scratch = vc.resource(() => state);
+    const scratch = vc.resource(() => structuredClone(state));
     expect(await rows.map((n) => daysAbove(scratch.get(), n)).collect()).toEqual([1, 0, 0, 0]);
   });
 

@@ -6,7 +6,7 @@ const RESULT =
   "A list, a counter, totals or seen keys: return the value, from a function such as map. If only the driver reads it, use an accumulator.";
 const SCRATCH_VARIABLE = "A scratch variable: declare it inside the function.";
 const SCRATCH_DATA =
-  "Scratch data, which each row writes before it reads: const scratch = vc.resource(() => data), and scratch.get() in the function.";
+  "Scratch data, which each row writes before it reads: const scratch = vc.resource(() => structuredClone(data)), and scratch.get() in the function.";
 const LAZY = "A lazy table, or a flag that says it is ready: call its function once before the action.";
 const OF_PARTITION = "A header or a counter within one partition: declare it inside mapPartitions.";
 const MEMO =
