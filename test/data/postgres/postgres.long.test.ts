@@ -268,7 +268,7 @@ describe("writing", () => {
     });
     const saving = saveToPostgres(rows, { url, table, mode: "overwrite" });
     await appears(join(markers, "started"));
-    await saveToPostgres(vc.parallelize([{ n: 3 }], 1), { url, table });
+    expect(await saveToPostgres(vc.parallelize([{ n: 3 }], 1), { url, table })).toEqual({ rows: 1 });
     expect(await summary(table)).toBe("2|2|-1");
     writeFileSync(join(markers, "go"), "");
     await saving;
