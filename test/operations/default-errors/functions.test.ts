@@ -39,8 +39,35 @@ describe("captured state", () => {
     const flagging = payments.foreach((id) => {
       if (id === 79) accounts.get(id)!.isFlagged = true;
     });
-    await expectRefusal("CAPTURE_MODIFIED", flagging, "`accounts`");
+    await expectRefusal("CAPTURE_MODIFIED", flagging, "`accounts` at `.get(key).isFlagged`");
     expect(await payments.filter((id) => accounts.get(id)!.isFlagged).count()).toBe(0);
+  });
+
+  it("shows the path that has changed, and only the remedies for that kind of value", async () => {
+    const { vc } = shared;
+    const rows = vc.range(0, 4, 1, 2);
+    const state = { known: new Map<number, number>(), list: [0], days: [{ close: 1, isAbove: true }] };
+    const messageOf = (f: (n: number) => unknown) =>
+      rows
+        .map(f)
+        .count()
+        .then(String, ({ message }) => message);
+    const ofMap = await messageOf((n) => state.known.set(n, n));
+    expect(ofMap).toMatch(/`state` at `.known`.*vc.setup\(\(\) => new Map\(\)\)/s);
+    expect(ofMap).not.toMatch(/scratch|mapPartitions/i);
+    const ofList = await messageOf((n) => state.list.push(n));
+    expect(ofList).toMatch(/`state` at `.list`.*toSorted\(\).*vc.resource\(\(\) => \[0, 1\]\), and memo.get\(\)/s);
+    expect(ofList).not.toContain("new Map");
+
+    const daysAbove = ({ days }: typeof state, level: number) => {
+      for (const day of days) day.isAbove = day.close > level;
+      return days.filter((day) => day.isAbove).length;
+    };
+    expect(await messageOf((n) => daysAbove(state, n))).toMatch(
+      /`state` at `.days\[i\].isAbove`.*Scratch data.*vc.resource/s,
+    );
+    const scratch = vc.resource(() => structuredClone(state));
+    expect(await rows.map((n) => daysAbove(scratch.get(), n)).collect()).toEqual([1, 0, 0, 0]);
   });
 
   it("runs the remedies for memos, lazy tables, scratch variables and counters of a partition", async () => {
@@ -48,15 +75,12 @@ describe("captured state", () => {
     const rows = vc.range(0, 4, 1, 2);
     let table: number[] | undefined;
     const squares = () => (table ??= [0, 1, 4, 9]);
-    const remedies = [
-      "vc.setup(() => new Map())",
-      "vc.resource(() => [0, 1])",
-      "memo.get()",
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      rows.map((n) => squares()[n]).collect(),
       "call its function once",
-      "toSorted()",
       "mapPartitions",
-    ];
-    await expectRefusal("CAPTURE_MODIFIED", rows.map((n) => squares()[n]).collect(), ...remedies);
+    );
     squares();
     expect(await rows.map((n) => squares()[n]).collect()).toEqual([0, 1, 4, 9]);
     const map = await vc.setup(() => new Map<number, number>());
@@ -198,18 +222,42 @@ describe("a foreach that edits its rows", () => {
     await expectRefusal("CAPTURE_MODIFIED", action(), "a row of `parallelize`", "rdd.map((row) => ({ ...row");
   });
 
-  it("may edit what Volley or a function has made", async () => {
+  it("fails for any rows if the edit is all that the function does", async () => {
+    const made = () => rows().map((row) => structuredClone(row));
+    const remedy = "const edited = rdd.map(";
+    await expectRefusal("CAPTURE_MODIFIED", made().foreach(repair), remedy, "functions.test.ts:");
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      made()
+        .cache()
+        .foreach((row) => Object.assign(row, { id: 0 })),
+      remedy,
+    );
+    await expectRefusal(
+      "CAPTURE_MODIFIED",
+      byId().foreach((pair) => pair.pop()),
+      remedy,
+    );
+  });
+
+  it("may edit what Volley or a function has made, in order to use it", async () => {
+    const used = shared.vc.longAccumulator();
     await byId()
       .groupByKey()
-      .foreach(([, group]) => group.reverse());
-    await byId().foreach((pair) => pair.pop());
+      .foreach(([, group]) => used.add(group.reverse().length));
+    await byId().foreach((pair) => {
+      if (pair.pop() === undefined) throw new Error("a pair has a value");
+    });
     await rows()
       .union(rows().map((row) => structuredClone(row)))
       .filter(({ id }) => id < 0)
       .foreach(repair);
     await rows()
       .map((row) => ({ ...row }))
-      .foreach(repair);
+      .foreach((row) => {
+        repair(row);
+        used.add(1);
+      });
     const repaired = await rows()
       .map((row) => ({ ...row, tags: { price: row.tags.price ?? 0 } }))
       .collect();
@@ -240,6 +288,26 @@ describe("merges", () => {
     expect(await numbers(1).reduce(count)).toBe(4);
     expect(await pairs(1).foldByKey(0, addSquare).collect()).toEqual([["all", 30]]);
     expect(await pairs(1).reduceByKey(count).collect()).toEqual([["all", 4]]);
+  });
+
+  it("refuses a reducer that takes a partial result for one row", async () => {
+    const ones = (partitions: number) => shared.vc.range(0, 24, 1, partitions).map(() => ({ n: 1, total: 5 }));
+    type Total = { n: number; total: number };
+    const addOne = (a: Total, b: Total) => ({ n: a.n + 1, total: a.total + b.total });
+    const pairs = ones(2).keyBy(() => "all");
+    for (const action of [
+      () => pairs.reduceByKey(addOne).collect(),
+      () => pairs.reduceByKeyLocally(addOne),
+      () => ones(2).reduce(addOne),
+      () => ones(8).treeReduce(addOne),
+    ])
+      await expectRefusal("MERGE_DEPENDS_ON_PARTITIONS", action(), "f(a, f(b, c))", "summarizeByKey", "groupByKey");
+    expect(await ones(1).reduce(addOne)).toEqual({ n: 24, total: 120 });
+    // No key is in two partitions.
+    const halves = shared.vc.range(0, 8, 1, 2).map((id): [number, Total] => [id >> 2, { n: 1, total: 5 }]);
+    const totals = new Map([0, 1].map((key) => [key, { n: 4, total: 20 }]));
+    expect(await halves.reduceByKey(addOne).collectAsMap()).toEqual(totals);
+    expect(await halves.reduceByKeyLocally(addOne)).toEqual(totals);
   });
 
   it("allows a fold that rounds", async () => {

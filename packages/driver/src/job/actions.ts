@@ -7,8 +7,10 @@ import { decodeRows } from "@volley/engine/columnar/block-reader.js";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import type { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { checkedAt } from "@volley/engine/lib/call-sites/call-site-errors.js";
+import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { Formats } from "@volley/engine/rdd/file-formats.js";
 import type { JobRequest, JobServices, SaveRequest } from "@volley/engine/rdd/rdd-context.js";
+import type { SaveResult } from "@volley/engine/rdd/save-result.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import type * as Arrow from "apache-arrow";
 import type { Driver } from "../runtime/driver.js";
@@ -32,6 +34,7 @@ interface ActionParts {
   readonly fileSystem: DriverFileSystem;
   readonly modules: LazyModules;
   readonly events: ActionFailures;
+  readonly stored: { prunedShuffles(): readonly RddNode[] };
 }
 
 export class Actions implements JobServices, CheckpointJobs {
@@ -93,9 +96,9 @@ export class Actions implements JobServices, CheckpointJobs {
     return checkedAt(request.site, () => build(partitions));
   }
 
-  saveOutput(request: SaveRequest): Promise<void> {
-    const { driver, fileSystem, events } = this.#parts;
-    return runSave(request, this, driver, fileSystem).catch((error: unknown) => {
+  saveOutput(request: SaveRequest): Promise<SaveResult> {
+    const { driver, fileSystem, events, stored } = this.#parts;
+    return runSave(request, this, driver, fileSystem, () => stored.prunedShuffles()).catch((error: unknown) => {
       events.actionFailed(request.site, error);
       throw error;
     });

@@ -95,6 +95,7 @@ class PipelineCompiler {
     this.#options = options;
     const analyzed = options.optimizations.has("copyElision") ? options.describe : () => UNKNOWN;
     this.#fn = new FunctionBuilder(request.isAsync, options.optimizations.has("stringDictionaries"), analyzed);
+    this.#fn.describe = options.describe;
     this.#fn.elidesCopies = options.optimizations.has("copyElision");
     this.#endOwner = ownerOfEnd(request.end) ?? request.head.node;
     this.#run = runOfPipeline(request, options);
@@ -325,7 +326,10 @@ class PipelineCompiler {
     for (const node of operators) {
       const ir = new PipelineStepBuilder(context, node);
       const operator = operatorOf(node);
-      row = "lower" in operator ? operator.lower(ir, row) : ir.custom(this.#customSteps.get(node) as RowFragments, row);
+      row =
+        "lower" in operator
+          ? operator.lower(ir, row, node.params)
+          : ir.custom(this.#customSteps.get(node) as RowFragments, row);
       row = withCopies(ir, node, row);
     }
     const output = sink.lower?.(new PipelineStepBuilder(context, this.#endOwner), row) ?? row;
