@@ -240,6 +240,26 @@ describe("a foreach that edits its rows", () => {
     );
   });
 
+  it("does not take a method of the row's own class for that of an array", async () => {
+    const sent = shared.vc.longAccumulator();
+    class Order {
+      status = "new";
+      push(): void {
+        sent.add(1);
+      }
+    }
+    const orders = shared.vc.range(0, 2).map(() => new Order());
+    await orders.foreach((order) => {
+      order.status = "sent";
+      order.push();
+    });
+    expect(sent.value).toBe(2);
+    const editing = orders.foreach((order) => {
+      order.status = "sent";
+    });
+    await expectRefusal("CAPTURE_MODIFIED", editing, "the edit is lost");
+  });
+
   it("may edit what Volley or a function has made, in order to use it", async () => {
     const used = shared.vc.longAccumulator();
     await byId()

@@ -1,6 +1,8 @@
 /** Compares the results of two groupings of the same values, as loosely as right reducers need. */
 
 import { isDate, isReference } from "./values/plain-object.js";
+import { rowsEqual } from "./values/rows-equal.js";
+import { temporalTypeOf } from "./values/temporal.js";
 
 /** A bound on the results alone would refuse addition: amounts that cancel give 0 in one grouping, and 7e-15 in the other. */
 const TOLERANCE = 1e-4;
@@ -32,8 +34,10 @@ export function resultsAgree(left: unknown, right: unknown, inputs: readonly unk
     if (a === b) return true;
     if (typeof a !== typeof b) return false;
     if (isNumeral(a) && isNumeral(b)) return numbersAgree(Number(a), Number(b), here);
+    if (typeof a === "string") return withShortFractions(a) === withShortFractions(b as string);
     if (!isReference(a) || !isReference(b)) return false;
     if (isDate(a) && isDate(b)) return Object.is(a.getTime(), b.getTime());
+    if (temporalTypeOf(a) !== undefined) return rowsEqual(a, b);
     if (isIterable(a) && isIterable(b)) return listsAgree([...a], [...b], here);
     const names = Object.keys({ ...a, ...b });
     return names.every((name) => agree(Reflect.get(a, name), Reflect.get(b, name), membersAt(here, name)));
@@ -49,6 +53,11 @@ function isIterable(value: object): value is Iterable<unknown> {
 /** A reducer of CSV fields may keep its total as text. */
 function isNumeral(value: unknown): boolean {
   return typeof value === "number" || (typeof value === "string" && value !== "" && Number.isFinite(Number(value)));
+}
+
+/** A label such as "$0.6000000000000001" has the rounding errors of its number. */
+function withShortFractions(text: string): string {
+  return text.replace(/-?\d+\.\d{10,}(e-\d+)?/g, (digits) => String(Number(Number(digits).toFixed(6))));
 }
 
 function membersAt(values: readonly unknown[], key: string | number): unknown[] {

@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { DATA, FunctionInfo } from "../../analysis/function-info.js";
 import { mayTryReducer } from "../../analysis/merge-functions.js";
+import { copyRow } from "../../columnar/values/row-copier.js";
 import { ReducerCheck } from "./reducer-check.js";
 
 /** Reduces each partition, and then their results. Returns whether that is refused. */
 function isRefused(f, partitions) {
   let refusals = 0;
   const newCheck = () => new ReducerCheck(f, () => refusals++);
-  const [first, ...others] = structuredClone(partitions).map((values) => {
+  const [first, ...others] = copyRow(partitions).map((values) => {
     const check = newCheck();
     const result = values.reduce((state, value) => {
       if (check.isSampling) check.add("key", state, value);
@@ -21,6 +22,7 @@ function isRefused(f, partitions) {
 }
 
 const AMOUNTS = [19.99, 3.8, -23.79, 0.1, 0.2, -0.3];
+const instantOf = (x) => Temporal.Instant.fromEpochMilliseconds(Math.round(x * 100));
 const inPartitionsOf = (size, values) =>
   Array.from({ length: values.length / size }, (_, at) => values.slice(at * size, (at + 1) * size));
 
@@ -34,6 +36,9 @@ test.each([
   ["the latest row", false, (x) => ({ at: new Date(x * 100) }), (a, b) => (a.at > b.at ? a : b)],
   ["a weighted mean", false, (x) => [x, 1], ([x, m], [y, n]) => [(x * m + y * n) / (m + n), m + n]],
   ["a count of calls", true, (x) => ({ x, n: 1 }), (a, b) => ({ x: a.x + b.x, n: a.n + 1 })],
+  ["a sum in a label", false, (x) => ({ x }), (a, b) => ({ x: a.x + b.x, label: `EUR ${a.x + b.x}` })],
+  ["the later instant", false, instantOf, (a, b) => (Temporal.Instant.compare(a, b) > 0 ? a : b)],
+  ["a count beside an instant", true, (x) => ({ at: instantOf(x), n: 1 }), (a, b) => ({ at: b.at, n: a.n + 1 })],
   ["lost ids", true, (id) => ({ id }), (a, b) => ({ ...a, others: [...(a.others ?? []), b.id] })],
   ["a mean of means", true, (x) => x, (a, b) => (a + b) / 2],
   ["a sum of squares", true, (x) => x, (a, b) => a + b * b],

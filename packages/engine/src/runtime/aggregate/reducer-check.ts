@@ -7,6 +7,7 @@
  * that merges it into an earlier result then decides. The results of a right reducer are sent as they are.
  */
 
+import { copyRow } from "../../columnar/values/row-copier.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
@@ -129,5 +130,5 @@ function isCopyable(value: unknown): boolean {
 }
 
 function copy(value: unknown): unknown {
-  return typeof value === "object" && isCopyable(value) ? structuredClone(value) : value;
+  return typeof value === "object" && isCopyable(value) ? copyRow(value) : value;
 }

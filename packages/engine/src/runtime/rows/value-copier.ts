@@ -7,8 +7,8 @@ import { isLeaf } from "../../columnar/values/encoded-kinds.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
 import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
-import { isPlainObject } from "../../lib/values/plain-object.js";
 import { isSparseArray } from "../../lib/values/sparse-arrays.js";
+import { temporalTypeOf } from "../../lib/values/temporal.js";
 
 /**
  * The most objects in a value that is copied directly. Larger values are copied through the row format, which also
@@ -46,7 +46,7 @@ function blockCopier(value: object, classes: ClassRegistry): () => unknown {
   };
 }
 
-/** Whether the value is a small tree of arrays, plain objects, Maps, Sets and Dates. */
+/** Whether the value is a small tree of arrays, plain objects, Maps, Sets, Dates and Temporal values. */
 export function isSimple(value: unknown, seen: Set<object>): boolean {
   if (typeof value !== "object" || value === null) return typeof value !== "function" && typeof value !== "symbol";
   if (seen.has(value) || seen.size >= SIMPLE_PARTS_MAX) return false;
@@ -64,7 +64,7 @@ export function isSimple(value: unknown, seen: Set<object>): boolean {
   if (prototype === Set.prototype)
     return hasNoProperties(value) && [...(value as Set<unknown>)].every((item) => isSimple(item, seen));
   if (prototype === DATE_PROTOTYPE) return hasNoProperties(value);
-  if (!isPlainObject(value) || prototype !== Object.prototype) return false;
+  if (prototype !== Object.prototype) return temporalTypeOf(value) !== undefined && hasNoProperties(value);
   return Object.values(Object.getOwnPropertyDescriptors(value)).every(
     (property) => property.enumerable === true && "value" in property && isSimple(property.value, seen),
   );

@@ -5,6 +5,7 @@ import { StateSnapshot } from "../../closure/state-snapshot.js";
 import { originOf } from "../../closure/value-origins.js";
 import { warnOnce } from "../../lib/task-warnings.js";
 import { isPlainObject, isReference } from "../../lib/values/plain-object.js";
+import { areSeparateData } from "../../lib/values/separate-elements.js";
 import { failTask } from "./fail-task.js";
 import { lostEdit, modifiedRow } from "./state-messages.js";
 import { TaskContext } from "./task-context.js";
@@ -18,6 +19,8 @@ export interface DriverRows {
   readonly place: string;
   /** Set if the rows are watched wherever they come from, because the edit is all that the function does. */
   readonly isAnyRow?: boolean;
+  /** The analysis takes a method such as `push` for the built-in one, but that of a class may do anything. */
+  readonly callsMethods?: boolean;
 }
 
 /** Plain data beyond these limits, which may have a cycle or be sparse, gets a general snapshot. */
@@ -29,11 +32,11 @@ const HELD_ROWS_MAX = 1_000_000;
 type RowFunction = (row: unknown, ...others: never[]) => unknown;
 
 /** Returns a function that calls `f`, and compares each row before and after the call. */
-export function watchRows<F extends RowFunction>(f: F, { parts, place, isAnyRow }: DriverRows): F {
+export function watchRows<F extends RowFunction>(f: F, { parts, place, isAnyRow, callsMethods }: DriverRows): F {
   const message = isAnyRow ? lostEdit(place) : modifiedRow(place);
   const check = (snapshot: RowSnapshot) => snapshot.hasChanged() && failTask("CAPTURE_MODIFIED", message);
   const watched: RowFunction = (row, ...others) => {
-    if (!isReference(row)) return f(row, ...others);
+    if (!isReference(row) || (callsMethods && !areSeparateData([row]))) return f(row, ...others);
     const snapshot = new RowSnapshot(row, parts);
     const result = f(row, ...others);
     // `onError` may let the job go on with a row that was modified before its call failed.
