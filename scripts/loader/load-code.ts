@@ -20,6 +20,7 @@ import {
 } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
+import { setTimeout } from "node:timers";
 import { fileURLToPath } from "node:url";
 import { cachedDataVersionTag } from "node:v8";
 import { Script } from "node:vm";
@@ -33,6 +34,8 @@ const CHECKSUM_BYTES = 4;
 const CACHES_KEPT_MAX = 8;
 /** By this time a worker thread has run its first tasks or is idle. */
 const WORKER_WRITES_AFTER_MS = 300;
+/** By this time a driver has run its first job or is waiting for it. */
+const MAIN_WRITES_AFTER_MS = 2_000;
 
 /** A bundle evaluates to this function. `scripts/bundle.mjs` wraps the code in it. */
 type Program = (
@@ -82,17 +85,30 @@ export function loadCode(entryMeta: ImportMeta, path: string, hash: string, shar
     filename: file,
     ...(cachedData === undefined ? {} : { cachedData }),
   });
-  const missed = cachedData === undefined || script.cachedDataRejected === true;
-  if (missed && enabled) {
-    const write = (): void => {
-      // A cache is only valid under the flags that it was created with.
-      if (cachedDataVersionTag() === tag) writeCache(cacheDirectory, name, cacheFile, script);
-    };
-    // Written late, so that the cache includes lazily compiled functions. A terminated worker has no exit event.
-    if (isMainThread) runAtExit(write);
-    else setTimeout(write, WORKER_WRITES_AFTER_MS).unref();
-  }
-  return run(script.runInThisContext());
+  const exports = run(script.runInThisContext());
+  if (enabled && (cachedData === undefined || script.cachedDataRejected === true))
+    saveLater(script, (data) => writeCache(cacheDirectory, name, cacheFile, data));
+  return exports;
+}
+
+/**
+ * Saves a script's code once its first job has run, so that the cache includes lazily compiled functions. V8 drops the code of
+ * idle functions after a few full collections, as in a script that first loads much data. Every later run would then have to
+ * compile them, so the code as it is now is saved if there is more of it.
+ */
+function saveLater(script: Script, save: (data: Buffer) => void): void {
+  const tag = cachedDataVersionTag();
+  let atLoad: Buffer | undefined = script.createCachedData();
+  const write = (): void => {
+    if (atLoad === undefined) return;
+    // A cache is only valid under the flags that it was created with.
+    const now = cachedDataVersionTag() === tag ? script.createCachedData() : atLoad;
+    save(now.length > atLoad.length ? now : atLoad);
+    atLoad = undefined;
+  };
+  setTimeout(write, isMainThread ? MAIN_WRITES_AFTER_MS : WORKER_WRITES_AFTER_MS).unref();
+  // A terminated worker has no exit event.
+  if (isMainThread) runAtExit(write);
 }
 
 /** All entries share one listener, because each has its own copy of this module and Node warns at eleven listeners. */
@@ -129,9 +145,8 @@ function readCache(path: string): Buffer | undefined {
   return checksum(data).equals(bytes.subarray(0, CHECKSUM_BYTES)) ? data : undefined;
 }
 
-function writeCache(directory: string, name: string, path: string, script: Script): void {
+function writeCache(directory: string, name: string, path: string, data: Buffer): void {
   try {
-    const data = script.createCachedData();
     // Not recursive, because a cluster host removes its copy of the program before its processes exit.
     if (!existsSync(directory)) mkdirSync(directory);
     removeOld(directory, name);

@@ -73,6 +73,18 @@ describe("the code cache", () => {
     expect(readFileSync(cache).equals(repaired)).toBe(true);
   });
 
+  it("keeps the compiled functions although the first run collects garbage until V8 drops them", () => {
+    const sizeAfter = (numCollections: number) => {
+      rmSync(cacheDirectory, { recursive: true, force: true });
+      const script = `import "./index.js"; for (let count = 0; count < ${numCollections}; count++)
+        gc({ type: "major", flavor: "last-resort" });`;
+      const flags = ["--expose-gc", "--input-type=module"];
+      execFileSync(process.execPath, [...flags, "--eval", script], { cwd: directory });
+      return statSync(caches()[0]).size;
+    };
+    expect(sizeAfter(8)).toBeGreaterThan(0.95 * sizeAfter(0));
+  });
+
   it("has one file for each set of V8 flags", () => {
     importIt();
     // Recent versions of V8 ignore the flags that only size the heap.
