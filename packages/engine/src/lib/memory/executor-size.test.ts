@@ -121,6 +121,6 @@ describe("the limits of an executor", () => {
 });
 
 it("shared pools have Node's sizes for two slots, and grow with more", () => {
-  expect(sharedPools(2)).toEqual({ v8Threads: 4, ioThreads: 4, arenas: 2, connections: 4 });
-  expect(sharedPools(16)).toEqual({ v8Threads: 16, ioThreads: 18, arenas: 8, connections: 16 });
+  expect(sharedPools(2)).toEqual({ v8Threads: 4, ioThreads: 4, arenas: 4, connections: 4 });
+  expect(sharedPools(16)).toEqual({ v8Threads: 16, ioThreads: 18, arenas: 18, connections: 16 });
 });

@@ -65,10 +65,11 @@ const POOL_THREADS_MIN = 4;
 const POOL_THREADS_MAX = 256;
 /** A query that calls JavaScript functions holds one of libuv's threads, so file access needs some beyond the slots. */
 const SPARE_IO_THREADS = 2;
-/** An allocator arena makes the threads that share it wait for each other, but each further one fragments memory. */
-const SLOTS_PER_ARENA = 2;
-const ARENAS_MIN = 2;
-const ARENAS_MAX = 32;
+/**
+ * Threads that share an arena of the allocator wait for each other, and each further arena fragments memory. Every slot gets
+ * one, the main thread another, and the threads of the pools share the rest.
+ */
+const SPARE_ARENAS = 2;
 /** A peer answers on one thread, so more connections than this to it would only queue there. */
 const CONNECTIONS_MAX = 16;
 const CONNECTIONS_MIN = 4;
@@ -192,7 +193,7 @@ export function sharedPools(slots: number): SharedPools {
   return {
     v8Threads: clamp(slots, POOL_THREADS_MIN, POOL_THREADS_MAX),
     ioThreads: clamp(slots + SPARE_IO_THREADS, POOL_THREADS_MIN, POOL_THREADS_MAX),
-    arenas: clamp(Math.ceil(slots / SLOTS_PER_ARENA), ARENAS_MIN, ARENAS_MAX),
+    arenas: slots + SPARE_ARENAS,
     connections: clamp(slots, CONNECTIONS_MIN, CONNECTIONS_MAX),
   };
 }
