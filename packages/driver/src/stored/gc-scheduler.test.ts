@@ -13,7 +13,7 @@ it("requests no collection while little is stored", () => {
   const collect = vi.fn(() => 1);
   const scheduler = new GcScheduler(collect);
   for (let id = 0; id < 100; id++) {
-    scheduler.stored("rdd", id, 10 * MIB);
+    scheduler.stored("rdd", id, 500 * MIB);
     scheduler.onEvent(JOB_END);
     vi.advanceTimersByTime(1000);
     scheduler.released("rdd", id);
@@ -24,7 +24,7 @@ it("requests no collection while little is stored", () => {
 it("backs off while stored data stays in use, and stops when it is released", () => {
   const collect = vi.fn(() => 1);
   const scheduler = new GcScheduler(collect);
-  scheduler.stored("shuffle", 0, 100 * MIB);
+  scheduler.stored("shuffle", 0, 600 * MIB);
   scheduler.onEvent(JOB_END);
   vi.advanceTimersByTime(HOUR_MS);
   collect.mockClear();
@@ -39,7 +39,7 @@ it("spends at most 5% of the time in pauses, however fast data is written", () =
   const collect = vi.fn(() => 500);
   const scheduler = new GcScheduler(collect);
   for (let id = 0; id < 10_000; id++) {
-    scheduler.stored("shuffle", id, 100 * MIB);
+    scheduler.stored("shuffle", id, 600 * MIB);
     scheduler.onEvent(JOB_END);
     vi.advanceTimersByTime(10);
   }

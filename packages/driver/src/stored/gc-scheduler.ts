@@ -10,7 +10,7 @@ import { parseBlockName } from "@volley/engine/wire/block-id.js";
 import type { VolleyEvent } from "../observe/events.js";
 
 /** Less stored data than this is not worth a pause. */
-const BYTES_MIN = 16 << 20;
+const BYTES_MIN = 512 << 20;
 /** Gives the application time to drop the handles of the job that has just ended. */
 const FIRST_DELAY_MS = 100;
 /** Data that survives a collection is probably in use, so the delay doubles each time, up to this limit. */
