@@ -1,10 +1,14 @@
-/** Word count of 2 million words, 20,000 of them distinct. The goal is at most 5 times the CPU time of `reduceByKey`. */
+/**
+ * Word count of 2 million words, 20,000 of them distinct unless the argument gives another number. The goal is at most 2.5 times
+ * the CPU time of `reduceByKey`.
+ */
 import { VolleyContext } from "volley";
 import { mapReduce } from "volley/mapreduce";
 import { warmCpuSeconds } from "../kit/cpu-seconds.ts";
 
 const vc = await VolleyContext.create({ master: "local[2]", progress: false });
-const wordAt = (index: number) => `w${(Math.imul(index, 0x9e3779b1) >>> 8) % 20_000}`;
+const numDistinct = Number(process.argv[2] ?? 20_000);
+const wordAt = (index: number) => `w${(Math.imul(index, 0x9e3779b1) >>> 8) % numDistinct}`;
 const lines = vc
   .range(0, 200_000, 1, 4)
   .map((n): [number, string] => [n, Array.from({ length: 10 }, (_, i) => wordAt(10 * n + i)).join(" ")])
