@@ -1,9 +1,9 @@
-/** Calls a combiner or reducer on each group of a sorted stream of runs, without holding a group in memory. */
+/** Calls a combiner or reducer on each group of a sorted stream of pairs, without holding a group in memory. */
 
 import { VolleyError } from "volley";
 import { userFunctionError } from "volley/extend";
 import type { CounterSet, Tally } from "./counters.js";
-import type { Pair, Reducer, Run } from "./options.js";
+import type { Pair, Reducer } from "./options.js";
 import { copyOfPair, requireEqualToItself, requireOrder, requirePairs } from "./user-calls.js";
 
 export type Compare = (a: unknown, b: unknown) => number;
@@ -49,26 +49,24 @@ function notAnArray(problem: string): VolleyError {
   );
 }
 
-/** A cursor that looks one value ahead, to know where a group ends. */
+/** A cursor that looks one pair ahead, to know where a group ends. */
 class GroupReader {
   /** The key of the value that was taken last, or the first key of a new group. */
   currentKey: unknown;
   /** Whether reading failed, for example because an executor was lost. Such an error is not the reducer's. */
   hasFailed = false;
-  readonly #runs: Iterator<Run>;
+  readonly #pairs: Iterator<Pair>;
   readonly #compare: Compare;
   readonly #records: Tally;
-  /** The run that has the next value, and the index of that value. */
-  #next: IteratorResult<Run>;
-  #index = 0;
+  #next: IteratorResult<Pair>;
   #isNextInGroup = false;
   #group = 0;
 
-  constructor(runs: Iterable<Run>, compare: Compare, records: Tally) {
-    this.#runs = runs[Symbol.iterator]();
+  constructor(pairs: Iterable<Pair>, compare: Compare, records: Tally) {
+    this.#pairs = pairs[Symbol.iterator]();
     this.#compare = compare;
     this.#records = records;
-    this.#next = this.#runs.next();
+    this.#next = this.#pairs.next();
   }
 
   /** Skips the values that are left in the current group. Returns the values of the next group, if there is one. */
@@ -85,14 +83,11 @@ class GroupReader {
   }
 
   #take(): unknown {
-    const [key, values] = this.#next.value as Run;
-    const value = values[this.#index++];
+    const [key, value] = this.#next.value as Pair;
     this.currentKey = key;
     this.#records.value++;
-    if (this.#index < values.length) return value;
-    this.#index = 0;
     try {
-      this.#next = this.#runs.next();
+      this.#next = this.#pairs.next();
       this.#isNextInGroup = !this.#next.done && requireOrder(this.#compare(key, this.#next.value[0])) === 0;
     } catch (error) {
       this.hasFailed = true;
@@ -105,7 +100,7 @@ class GroupReader {
 export function* reduceGroups(
   role: "combiner" | "reducer",
   reduce: Reducer<unknown, unknown, unknown, unknown>,
-  sorted: Iterable<Run>,
+  sorted: Iterable<Pair>,
   compare: Compare,
   counters: CounterSet,
 ): Generator<Pair> {

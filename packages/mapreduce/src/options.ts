@@ -44,9 +44,6 @@ export type JobDefinition = JobOptions<unknown, unknown, unknown, unknown, unkno
 
 export type Pair = readonly [key: unknown, value: unknown];
 
-/** Consecutive values of one key. It has at least one, and a key may have several runs. */
-export type Run = readonly [key: unknown, values: readonly unknown[]];
-
 const FUNCTION: OptionRule = [(value) => typeof value === "function", "a function"];
 const RULES: Record<string, OptionRule> = {
   mapper: FUNCTION,

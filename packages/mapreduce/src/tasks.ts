@@ -3,10 +3,10 @@
 import { type CollectionAccumulator, Partitioner, VolleyError } from "volley";
 import { compareKeys, partitionOfKey, userFunctionError } from "volley/extend";
 import { formatRow, showValue } from "volley/internal";
+import { CombineBuffer } from "./combine-buffer.js";
 import { CounterSet, type TaskReport } from "./counters.js";
 import { type Compare, reduceGroups } from "./groups.js";
-import { MapBuffer } from "./map-buffer.js";
-import type { Context, JobDefinition, Pair, Run } from "./options.js";
+import type { Context, JobDefinition, Pair } from "./options.js";
 import { copyOfPair, requireOrder, requirePair, requirePairs } from "./user-calls.js";
 
 /** Receives the counters of a task when it ends. */
@@ -24,29 +24,13 @@ export class ByAddress extends Partitioner {
   }
 }
 
-/** A longer run is shuffled in parts, because the sort holds whole rows in memory. */
-const RUN_VALUES_MAX = 1024;
-
-/**
- * Whether the shuffle's rows are runs instead of pairs, so that it sorts each key of a map task once. A combiner leaves little
- * to gather. A partitioner may send the values of one key to different tasks, and a comparator may take different keys for
- * equal, whose values must keep their order.
- */
-function shufflesRuns({ combiner, partitioner, sortComparator }: JobDefinition): boolean {
-  return combiner === undefined && partitioner === undefined && sortComparator === undefined;
-}
-
-/** Returns the rows to shuffle, or the final pairs if the job has no reduce tasks. */
+/** Returns the pairs to shuffle, or the final pairs if the job has no reduce tasks. */
 export function* mapTask(job: JobDefinition, index: number, input: Iterable<Pair>, reports: Reports): Generator<Pair> {
   const counters = new CounterSet();
   const output = runMapper(job, input, counters);
-  if (job.numReduceTasks === 0) {
-    yield* output;
-  } else if (job.combiner !== undefined) {
+  if (job.numReduceTasks > 0 && job.combiner !== undefined) {
     yield* runCombiner(job, job.combiner, output, counters);
-  } else if (shufflesRuns(job)) {
-    for (const [, runs] of gather(job, output)) yield* shortRuns(runs);
-  } else if (job.partitioner === undefined) {
+  } else if (job.numReduceTasks === 0 || job.partitioner === undefined) {
     yield* output;
   } else {
     for (const [key, value] of output) yield [[partitionOf(job, key, value), key], value];
@@ -81,32 +65,18 @@ function* runCombiner(
   counters: CounterSet,
 ): Generator<Pair> {
   const compare = job.sortComparator ?? compareKeys;
-  for (const [address, gathered] of gather(job, pairs)) {
-    // Keys that sort as equal must not be combined if their hashes send them to different tasks.
-    const needsHashes = job.partitioner === undefined && job.sortComparator !== undefined;
-    const partitions = Map.groupBy(gathered, ([key]) => (needsHashes ? partitionOf(job, key, undefined) : address));
-    for (const [partition, runs] of partitions) {
-      runs.sort((a, b) => compare(a[0], b[0]));
-      for (const [key, value] of reduceGroups("combiner", combiner, runs, compare, counters))
+  const buffer = new CombineBuffer();
+  function* flush(): Generator<Pair> {
+    for (const [partition, sorted] of buffer.drain(compare)) {
+      for (const [key, value] of reduceGroups("combiner", combiner, sorted, compare, counters))
         yield [job.partitioner === undefined ? key : [partition, key], value];
     }
   }
-}
-
-/** Yields the runs of each full buffer, by the result of the job's partitioner. Without one, all have the address 0. */
-function* gather(job: JobDefinition, pairs: Iterable<Pair>): Generator<[address: number, runs: Iterable<Run>]> {
-  const buffer = new MapBuffer();
   for (const [key, value] of pairs) {
-    buffer.add(job.partitioner === undefined ? 0 : partitionOf(job, key, value), key, value);
-    if (buffer.isFull) yield* buffer.drain();
+    buffer.add(partitionOf(job, key, value), key, value);
+    if (buffer.isFull) yield* flush();
   }
-  yield* buffer.drain();
-}
-
-function* shortRuns(runs: Iterable<Run>): Generator<Run> {
-  for (const [key, values] of runs) {
-    for (let at = 0; at < values.length; at += RUN_VALUES_MAX) yield [key, values.slice(at, at + RUN_VALUES_MAX)];
-  }
+  yield* flush();
 }
 
 export function partitionOf({ partitioner, numReduceTasks }: JobDefinition, key: unknown, value: unknown): number {
@@ -127,9 +97,9 @@ export function partitionOf({ partitioner, numReduceTasks }: JobDefinition, key:
 /** `sorted` is the output of the map tasks for this reduce task, in key order. */
 export function* reduceTask(job: JobDefinition, index: number, sorted: Iterable<Pair>, reports: Reports) {
   const counters = new CounterSet();
-  const runs = shufflesRuns(job) ? (sorted as Iterable<Run>) : runsOfPairs(job, sorted);
+  const pairs = job.partitioner === undefined ? sorted : withoutAddresses(sorted);
   const compare = groupOrder(job);
-  yield* reduceGroups("reducer", job.reducer ?? identityReducer, runs, compare, counters);
+  yield* reduceGroups("reducer", job.reducer ?? identityReducer, pairs, compare, counters);
   reports?.add([`reduce ${index}`, counters.values()]);
 }
 
@@ -143,8 +113,8 @@ function groupOrder({ sortComparator, groupingComparator }: JobDefinition): Comp
   };
 }
 
-function* runsOfPairs({ partitioner }: JobDefinition, pairs: Iterable<Pair>): Generator<Run> {
-  for (const [key, value] of pairs) yield [partitioner === undefined ? key : (key as AddressedKey)[1], [value]];
+function* withoutAddresses(pairs: Iterable<Pair>): Generator<Pair> {
+  for (const [key, value] of pairs) yield [(key as AddressedKey)[1], value];
 }
 
 function* identityReducer(_key: unknown, values: Iterable<unknown>, context: Context<unknown>): Generator<Pair> {
