@@ -18,6 +18,7 @@ const SUPPORTED: readonly (readonly [RegExp, ...unknown[]])[] = [
   [/^(Big)?(Int|Uint|Float)\d+(Clamped)?Array$|^DataView$/, Uint8Array.from({ length: 8 }, (_, at) => at + 1).buffer],
   [/^(Map|Set|AggregateError)$/, [[1, 2]]],
   [/^(|Eval|Range|Reference|Syntax|Type|URI)Error$|^RegExp$/, "text"],
+  [/^SuppressedError$/, new Error("second"), new Error("first"), "text"],
   [/^URL$/, "https://example.com/a"],
   [/^Temporal\.Instant$/, -1_000_000_001n],
   [/^Temporal\.ZonedDateTime$/, -(2n ** 62n), "Africa/Monrovia", "gregory"],
