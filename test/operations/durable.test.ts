@@ -521,7 +521,8 @@ describe("idempotencyKey", () => {
       const warnings = warningsOf(vc);
       commits.push(await failing.saveAsDeltaTable(table, options));
       commits.push(await (await SqlSession.create(vc)).sql`select 1.5 as id`.write.delta(table, options));
-      expect(commits).toEqual(Array(4).fill({ version: 0 }));
+      expect(commits).toMatchObject(Array(4).fill({ version: 0 }));
+      expect(commits.map(({ rows }) => rows).sort()).toEqual([0, 0, 0, 10]);
       expect(warnings).toEqual(Array(2).fill(warningWith("SAVE_SKIPPED", "saves nothing")));
       expect(readdirSync(table).filter((name) => name.endsWith(".parquet"))).toHaveLength(1);
       await rowsOf(vc).saveAsDeltaTable(table, { mode: "append", idempotencyKey: "tuesday" });

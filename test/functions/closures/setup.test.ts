@@ -200,10 +200,8 @@ onEveryMaster("vc.setup", (context) => {
       names[id] = client.get(client.calls++) + airports.get("SFO")?.city;
     });
     expect(warnings).toEqual([]);
-    const late = flights
-      .map((id) => ({ id, from: airports.get("SFO") }))
-      .foreach(({ from }) => from?.tags.push("late"));
-    await expectModified(late);
+    const late = flights.map((id) => ({ id, from: airports.get("SFO") })).map(({ from }) => from?.tags.push("late"));
+    await expectModified(late.collect());
   });
 
   it("fails when a task adds a field to an entry of a table", async () => {

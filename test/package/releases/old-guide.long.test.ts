@@ -26,8 +26,8 @@ rmSync(sample, { recursive: true });
 /** Applies the step of CHANGELOG.md for a program that prints the result of a Delta save: it takes `.version`. */
 function upgraded(page: string): string {
   return page.replace(
-    /console\.log\((await .*\.saveAsDeltaTable\(.*\))\); \/\/ \{ version/g,
-    "console.log({ version: ($1).version }); // { version",
+    /(await .*\.saveAsDeltaTable\(.*\))(?=\);\s*\/\/ (?:1 )?\{ version)/g,
+    "{ version: ($1).version }",
   );
 }
 
