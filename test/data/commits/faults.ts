@@ -114,7 +114,10 @@ export function testFaults(
           if (isPoint && fault === "a stop") stopped = writer.stop().then(() => server.keys(`${name}/day=`));
           return isPoint && fault !== "a stop" ? fault : undefined;
         };
-        const error = await save(writer, "new", target).catch((cause: unknown) => cause);
+        const error = await save(writer, "new", target).then(
+          () => undefined,
+          (cause: unknown) => cause,
+        );
         const isReached = reading !== undefined;
         const found = [...((await reading) ?? [])];
         const isCancelled = VolleyError.is(error, "CANCELLED") || VolleyError.is(error, "CONTEXT_STOPPED");

@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 
-/** Slightly more than the 14,050 last measured for the programs alone (TypeScript 7.0). */
-const INSTANTIATIONS_MAX = 14_500;
+/** Slightly more than the 17,400 last measured for the programs alone (TypeScript 7.1). */
+const INSTANTIATIONS_MAX = 17_900;
 
 /** Runs single-threaded, because multiple threads count shared instantiations repeatedly. */
 async function report(project: string): Promise<string> {

@@ -10,9 +10,10 @@ afterAll(() => vc.stop());
 type Table = unknown[];
 const entry = fc.oneof(fc.integer(), fc.string(), fc.record({ name: fc.string() }, { noNullPrototype: true }));
 const id = fc.oneof(fc.nat(10), fc.nat(50_000_000), fc.nat(2 ** 32 - 2));
-const tables = fc
-  .sample(fc.array(fc.tuple(id, entry), { maxLength: 5 }), { seed: 1, numRuns: 8 })
-  .map((entries, at): Table => Object.assign([], Object.fromEntries([...entries, [2 ** (25 + at) - 2, at]])));
+const drawn = await fc.sample(fc.array(fc.tuple(id, entry), { maxLength: 5 }), { seed: 1, numRuns: 8 });
+const tables = drawn.map(
+  (entries, at): Table => Object.assign([], Object.fromEntries([...entries, [2 ** (25 + at) - 2, at]])),
+);
 const describeTable = (table: Table) => JSON.stringify([table.length, Object.entries(table)]);
 const rows = () => vc.parallelize(tables.map((table, key): [number, { table: Table }] => [key, { table }]));
 const tableOf = ([, { table }]: [unknown, { table: Table }]) => table;
