@@ -18,6 +18,7 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync,
 import { basename, dirname, join, posix, relative } from "node:path";
 import { build } from "esbuild";
 import { parseSync } from "vite";
+import { bundledDuckDb } from "./patches/duckdb.mjs";
 import { undiciPatches } from "./patches/plugin.mjs";
 import { esbuildTaskCode, REGISTRY, taskCodeDirectories } from "./task-code/register.mjs";
 import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
@@ -61,6 +62,8 @@ const TRACED_PEER_FILES = [
 
 /** Libraries do not bundle these modules. They use the main bundle's copy, so that each class and table exists once. */
 const CORE_MODULE = /^(volley|@volley\/(engine|capture|driver)\/.+)$/;
+/** This core module loads fastify, which can wait until the executors have been started. */
+const HTTP_SERVER = "@volley/driver/net/http-server.js";
 /** The hidden property of the main entry that holds the core modules that libraries import. */
 const CORE_MODULES_KEY = `Symbol.for("volley.coreModules")`;
 /** The hidden property of `volley/extend` through which `volley/internal` uses the same copy of their bundle. */
@@ -163,10 +166,12 @@ function writeTracingHints(out, files) {
 }
 
 async function bundleMain(out, coreModules, libraries, taskCode) {
+  const eager = coreModules.filter((id) => id !== HTTP_SERVER);
+  const properties = eager.map((id, index) => `"${id}": module${index}`);
   const source = [
     `export * from "volley";`,
-    ...coreModules.map((id, index) => `import * as module${index} from "${id}";`),
-    `export const __coreModules = { ${coreModules.map((id, index) => `"${id}": module${index}`).join(", ")} };`,
+    ...eager.map((id, index) => `import * as module${index} from "${id}";`),
+    `export const __coreModules = { ${properties.join(", ")}, get "${HTTP_SERVER}"() { return require("${HTTP_SERVER}"); } };`,
   ];
   const code = await bundleCode(out, "volley", { stdin: { contents: source.join("\n"), resolveDir: ROOT } });
   const names = code.exports.filter((name) => name !== "__coreModules");
@@ -349,7 +354,7 @@ async function bundleCode(out, name, input, plugins = []) {
     sourcemap: "external",
     sourcesContent: false,
     metafile: true,
-    plugins: [...plugins, undiciPatches],
+    plugins: [...plugins, undiciPatches, bundledDuckDb],
     define: { ...options.define, "import.meta.url": "__entryMeta.url", "import.meta.resolve": "__entryMeta.resolve" },
     // Code from V8's cache cannot call `import()`. Lazy modules stay in the same file, and external ones use `require`.
     supported: { "dynamic-import": false },

@@ -6,9 +6,15 @@ declare const __nodeMin: string;
 /** Bun and Deno report some version of Node too. They get their own error when a context starts. */
 export function checkNode(): void {
   const { node, bun, deno } = process.versions;
-  if (bun !== undefined || deno !== undefined || node.localeCompare(__nodeMin, "en", { numeric: true }) >= 0) return;
+  if (bun !== undefined || deno !== undefined || rank(node) >= rank(__nodeMin)) return;
   const error = new Error(`Volley needs Node ${__nodeMin} or later, but this is Node ${node}.`);
   // The loader's frames would only hide the sentence.
   error.stack = `Error: ${error.message}`;
   throw error;
+}
+
+/** A numeric `localeCompare` would load ICU's collation, which takes each program 10 ms. */
+function rank(version: string): number {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return major * 1000 + minor;
 }

@@ -90,6 +90,7 @@ async function start(config: ExecutorConfig): Promise<void> {
       localDir: String(config.localDir),
       remoteRoot: config.remote === undefined ? undefined : String(config.remote.root),
       output,
+      preloads: config.preloads,
       slots: size.slots,
       memory: memoryCells,
       heapMiB: limits.heapMiB,

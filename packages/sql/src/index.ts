@@ -1,11 +1,13 @@
 /** `volley/sql`: typed DataFrames and SQL, distributed by Volley and computed by DuckDB. See docs/libraries/sql.md. */
 
 import { defineErrors } from "volley/extend";
+import { preloadInSlot } from "volley/internal";
 import { BaseDataFrame } from "./api/base-data-frame.js";
 import { Column, SortOrder, WindowSpec } from "./api/column.js";
 import { DataFrame } from "./api/data-frame.js";
 import { GroupedData, PivotedData } from "./api/grouped-data.js";
 import { recordMethods } from "./api/recorded-calls.js";
+import { duckdb } from "./base/duckdb.js";
 import { ERROR_CODES } from "./error-codes.js";
 // The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
 import "./error-codes.js";
@@ -366,4 +368,5 @@ export type { RefreshReason, RefreshResult } from "./delta/refresh.js";
 export type { RowsOfFiles } from "./incremental/file-batch.js";
 
 defineErrors(ERROR_CODES);
+preloadInSlot(duckdb);
 recordMethods(BaseDataFrame, DataFrame, GroupedData, PivotedData, Column, SortOrder, WindowSpec);

@@ -1,6 +1,7 @@
 /** Finds the function of the user's own code that another function calls, for libraries that check the source of callbacks. */
 
 import { types } from "node:util";
+import { registeredName } from "@volley/engine/closure/known-values.js";
 import { isOwnFile, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
 import { urlOf } from "../inspector/function-urls.js";
 import { withInspector } from "../inspector/inspector.js";
@@ -14,7 +15,7 @@ import { isInstance, readMember } from "../modules/module-values.js";
  */
 export function calledFunction(caller: Function, path: readonly string[]): Function | undefined {
   const value = capturedValue(caller, path);
-  if (typeof value !== "function") return undefined;
+  if (typeof value !== "function" || registeredName(value) !== undefined) return undefined;
   const url = withInspector((inspector) => urlOf({ inspector }, value));
   return url.startsWith("node:") || isPackageFile(url) || isOwnFile(scriptPath(url)) ? undefined : value;
 }

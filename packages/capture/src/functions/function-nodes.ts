@@ -83,18 +83,22 @@ export class FunctionCapturer {
     this.#expandParts(node, capture);
   }
 
-  #expandNative(node: GraphNode, fn: Function): void {
+  #expandBuiltin(node: GraphNode, fn: Function): boolean {
     const path = globalPath(fn, true) ?? foreignPath(fn);
     if (path !== undefined) {
       node.description = { kind: NODE.global, strings: path };
-      return;
+      return true;
     }
     const ref = builtinRef(fn);
-    if (ref !== undefined) {
-      this.#run.describeAsModule(node, ref);
-      return;
-    }
+    if (ref !== undefined) this.#run.describeAsModule(node, ref);
+    return ref !== undefined;
+  }
+
+  #expandNative(node: GraphNode, fn: Function): void {
     const [target, self, args] = boundParts(fn, this.#run.inspector);
+    // Searching the built-ins loads some of them, such as `fetch`.
+    const isVolleys = typeof target === "function" && this.#run.options.known(target) !== undefined;
+    if (!isVolleys && this.#expandBuiltin(node, fn)) return;
     if (typeof target !== "function") {
       throw this.#run.captureError(node, unserializableNative(fn));
     }
@@ -251,6 +255,7 @@ export class FunctionCapturer {
     graph.reach(constructor, node, { kind: "silent" });
     node.hard = [constructor];
     node.description = { kind: NODE.prototypeOf, slots: [constructor] };
+    if (this.#run.options.known(constructor) !== undefined) return;
     if (this.#isReferenceNow(constructor)) {
       checkForAdditions(
         this.#run.packages,
@@ -305,6 +310,7 @@ export class FunctionCapturer {
   rejectInternalInstance(node: GraphNode, prototype: object): void {
     this.#rejectBuiltinInstance(node, prototype);
     const { constructor } = prototype;
+    if (typeof constructor === "function" && this.#run.options.known(constructor) !== undefined) return;
     if (typeof constructor === "function" && this.isByReference(constructor)) {
       checkForHiddenState(this.#run.packages, node.value as object, constructor);
       if (constructor.prototype === prototype && this.#run.graph.get(constructor)?.description === undefined)

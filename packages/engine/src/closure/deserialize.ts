@@ -304,7 +304,7 @@ class Deserializer {
         return new Cell();
       case NODE.plain: {
         const bytes = this.#withBytes(record).bytes as Uint8Array;
-        return this.#tables?.copyOf(id, bytes.length, () => decodePlain(bytes)) ?? decodePlain(bytes);
+        return this.#tables?.copyOf(id, bytes, () => decodePlain(bytes)) ?? decodePlain(bytes);
       }
       case NODE.schema:
         return this.#createSchema(record);

@@ -64,3 +64,13 @@ export function registeredValue(name: string): object {
   assert(value !== undefined, `${name} is registered in this process`);
   return value;
 }
+
+/** The names of the functions that `preloadInSlot` has received. */
+export const slotPreloads: string[] = [];
+
+/** Makes the first slot of each local executor call a library's function, and thereby load the library, while the driver plans. */
+export function preloadInSlot(load: () => unknown): void {
+  const name = registeredName(load);
+  assert(name !== undefined, `${load.name} is a function of a library`);
+  slotPreloads.push(name);
+}

@@ -1,24 +1,34 @@
 /**
  * Every task compares its captured data with a snapshot. For a large table, decoding a copy and taking the snapshot cost
- * several times as much as the comparison. So a copy that a task has left unchanged serves the slot's next task of the stage.
+ * several times as much as the comparison. So a copy that a task has left unchanged serves the slot's next task that
+ * captures the same bytes, also in a later action.
  */
 
+import { crc32 } from "node:zlib";
+import { BoundedMap } from "../lib/bounded-map.js";
 import { type DataChange, DataSnapshot } from "./data-snapshot.js";
 
 /** A smaller table is as quick to decode as to look up. */
 const TABLE_BYTES_MIN = 16 << 10;
 
+const TABLES_MAX = 64;
+
+/** A table that no envelope holds any longer lasts until the next full collection, so it takes no memory from other jobs. */
+const checksumToTable = new BoundedMap<number, WeakRef<ReusedTable>>(TABLES_MAX);
 const valueToTable = new WeakMap<object, ReusedTable>();
 
 /** One copy of plain data, which has no functions and no instances of classes. */
 export class ReusedTable {
   readonly value: object;
+  /** What it was decoded from. */
+  readonly bytes: Uint8Array;
   /** Whether no task is using it. */
   isFree = false;
   #snapshot: DataSnapshot | undefined;
 
-  constructor(value: object) {
+  constructor(value: object, bytes: Uint8Array) {
     this.value = value;
+    this.bytes = bytes;
     valueToTable.set(value, this);
   }
 
@@ -47,12 +57,21 @@ export class ReusedTable {
 export class ReusedTables {
   readonly #nodeToTable = new Map<number, ReusedTable>();
 
-  copyOf(node: number, bytes: number, decode: () => object): object {
-    if (bytes < TABLE_BYTES_MIN) return decode();
+  copyOf(node: number, bytes: Uint8Array, decode: () => object): object {
+    if (bytes.length < TABLE_BYTES_MIN) return decode();
     const known = this.#nodeToTable.get(node);
-    const table = known?.isFree === true ? known : new ReusedTable(decode());
+    const table = known?.isFree === true ? known : freeTableOf(bytes, decode);
     table.isFree = false;
     this.#nodeToTable.set(node, table);
     return table.value;
   }
+}
+
+function freeTableOf(bytes: Uint8Array, decode: () => object): ReusedTable {
+  const checksum = crc32(bytes);
+  const known = checksumToTable.get(checksum)?.deref();
+  if (known?.isFree === true && Buffer.compare(known.bytes, bytes) === 0) return known;
+  const table = new ReusedTable(decode(), bytes);
+  checksumToTable.set(checksum, new WeakRef(table));
+  return table;
 }

@@ -170,7 +170,7 @@ export abstract class Collecting<T> extends RddBase {
   async show(n = 20, options?: ActionOptions): Promise<void> {
     requireInteger(n, "show", "the number of rows", 0);
     requireActionOptions(options, "show");
-    console.log(formatRows(await takeRows(this, n + 1, new CallSite("show"), options), n));
+    console.log(await formatRows(await takeRows(this, n + 1, new CallSite("show"), options), n));
   }
 
   /**

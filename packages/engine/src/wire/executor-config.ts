@@ -67,6 +67,8 @@ export const ExecutorConfigSchema = z.strictObject({
     .optional(),
   /** Set if the parent process is the driver, which then writes what tasks print. */
   terminals: TerminalsSchema.optional(),
+  /** The registered names of the functions that the first slot calls when it starts. */
+  preloads: z.array(text).optional(),
   /** Enables TLS on both ends of each connection. */
   tls: TlsSchema.optional(),
   /** Allows a non-loopback `host` without TLS. */

@@ -38,6 +38,8 @@ export interface SlotOptions {
   readonly remoteRoot?: string | undefined;
   /** Set if the driver writes what tasks print. */
   readonly output?: OutputRelay | undefined;
+  /** See `ExecutorConfig`. */
+  readonly preloads?: readonly string[] | undefined;
   readonly memory: Int32Array;
   /** V8's heap limit for the slot. Blocks do not count toward it. */
   readonly heapMiB: number;
@@ -105,6 +107,7 @@ export class SlotThread {
       localDir: options.localDir,
       remoteRoot: options.remoteRoot,
       terminals: options.output?.terminals,
+      preloads: this.id === 1 ? options.preloads : undefined,
       answers: port2,
       control: this.#control,
       memory: options.memory,

@@ -97,6 +97,8 @@ export interface SlotData {
   readonly remoteRoot?: string | undefined;
   /** Set if the driver writes what tasks print. */
   readonly terminals?: Terminals | undefined;
+  /** See `ExecutorConfig`. */
+  readonly preloads?: readonly string[] | undefined;
   readonly answers: MessagePort;
   readonly control: Int32Array;
   readonly memory: Int32Array;

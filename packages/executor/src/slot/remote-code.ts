@@ -12,7 +12,7 @@ import { vitePath } from "@volley/engine/closure/vite-path.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { CodeHost } from "@volley/engine/runtime/stage-runner.js";
 import type { StageEnvironment } from "@volley/engine/runtime/task/task-spec.js";
-import { setPeerLoader } from "@volley/storage/peers/require-peer.js";
+import { type Require, setPeerLoader } from "@volley/storage/peers/require-peer.js";
 import type { SlotChannel } from "../shared/slot-channel.js";
 import type { FetchedCode } from "../shared/slot-messages.js";
 
@@ -36,7 +36,7 @@ export class RemoteCode implements CodeHost {
     this.#root = root;
     this.compile = host.compile;
     this.variableOf = host.variableOf;
-    setPeerLoader((specifier, from) => this.requireFrom(from)(specifier));
+    setPeerLoader((file) => this.requireFrom(file));
   }
 
   /** Call before each task. Fetches the files and packages that the program has added since the last one. */
@@ -49,7 +49,7 @@ export class RemoteCode implements CodeHost {
     this.#additions = additions;
   }
 
-  requireFrom(file: string, loader?: string): (specifier: string) => unknown {
+  requireFrom(file: string, loader?: string): Require {
     const from = this.#driverPath(file);
     const require = this.#host.requireFrom(this.#hostPath(from), loader && this.#hostPath(loader)) as NodeJS.Require;
     return Object.assign((specifier: string) => this.#load(from, specifier, require), {

@@ -8,6 +8,7 @@
 
 import { parentPort, threadId, workerData } from "node:worker_threads";
 import { keepImplicitMethods, restoreImplicitMethods } from "@volley/engine/closure/implicit-methods.js";
+import { registeredValue } from "@volley/engine/closure/known-values.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { TASK_FINDINGS_MAX, type TaskWarning } from "@volley/engine/lib/task-warnings.js";
@@ -85,6 +86,15 @@ export function startSlot(createStageRunner: CreateStageRunner): void {
     void pendingWork.exitWhenIdle(port, (resources) => post({ type: "stillPending", resources }));
   });
   post({ type: "ready" });
+  for (const name of data.preloads ?? []) preload(name);
+}
+
+function preload(name: string): void {
+  try {
+    (registeredValue(name) as () => unknown)();
+  } catch {
+    // A task that needs the library loads it again, and reports the error.
+  }
 }
 
 class Slot {

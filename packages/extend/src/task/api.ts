@@ -1,5 +1,6 @@
 /** The exports of `volley/extend` and `volley/internal` that are available both on the driver and in tasks. */
 
+export { preloadInSlot } from "@volley/engine/closure/known-values.js";
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
 export { copyRow } from "@volley/engine/columnar/values/row-copier.js";
@@ -38,7 +39,7 @@ export { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/tex
 export { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
-export { requirePeer } from "@volley/storage/peers/require-peer.js";
+export { requireFromPeer, requirePeer } from "@volley/storage/peers/require-peer.js";
 export { scanFileRange } from "./csv-boundaries.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";

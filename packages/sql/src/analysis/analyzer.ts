@@ -1,17 +1,22 @@
 /**
- * The DuckDB instance in which the driver parses, binds and optimizes queries. It never runs a query over data, and it
- * cannot access files. All sessions of a process share it, because views and functions are resolved before it sees them.
+ * The DuckDB instance in which the driver parses, binds and optimizes queries. It never runs a query over data, and the
+ * only files that it can open are the copies of footers in `COPIES_DIRECTORY`. All sessions of a process share it, because
+ * views and functions are resolved before it sees them.
  */
 
+import { randomUUID } from "node:crypto";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, planningError } from "../base/duckdb.js";
 import { INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
-import { type FunctionCatalog, parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
+import { parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindStatement, type Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
+import { FUNCTIONS } from "./function-catalog.js";
 
 /** These optimizers would build statistics of one moment, or intermediate states of their own, into the plan. */
 const DISABLED_OPTIMIZERS = [
@@ -31,22 +36,21 @@ interface DeclaredTable {
   readonly estimatedRows: number;
 }
 
-interface Database {
-  readonly instance: DuckDBInstance;
-  readonly functions: FunctionCatalog;
-}
+/** Exists while a file is being inspected. */
+export const COPIES_DIRECTORY = join(tmpdir(), `volley-sql-${randomUUID()}`);
 
 /** The tables of the queries that are being planned, by id. */
 const declaredTables = new Map<number, DeclaredTable>();
 let lastTableId = 0;
-let database: Promise<Database> | undefined;
+let database: Promise<DuckDBInstance> | undefined;
 
-async function createDatabase(): Promise<Database> {
+async function createDatabase(): Promise<DuckDBInstance> {
   const api = duckdb();
   const instance = await api.DuckDBInstance.create(":memory:", { ...BASE_SETTINGS, temp_directory: "" });
   const connection = await instance.connect();
   await connection.run(
-    `SET disabled_optimizers = '${DISABLED_OPTIMIZERS.join(",")}'; SET enable_external_access = false`,
+    `SET disabled_optimizers = '${DISABLED_OPTIMIZERS.join(",")}';
+     SET allowed_directories = [${quoteString(COPIES_DIRECTORY)}]; SET enable_external_access = false`,
   );
   await connection.run(CORRECTED_FUNCTIONS);
   connection.registerTableFunction(
@@ -73,41 +77,33 @@ async function createDatabase(): Promise<Database> {
       mainFunction: (info) => info.setError("positions are computed only by executors"),
     }),
   );
-  const functions = await listFunctions(connection);
   connection.closeSync();
-  return { instance, functions };
+  return instance;
 }
 
-async function listFunctions(connection: DuckDBConnection): Promise<FunctionCatalog> {
-  const result = await connection.run(
-    `SELECT DISTINCT function_name, function_type = 'aggregate' FROM duckdb_functions()
-     WHERE function_type = 'aggregate' OR stability = 'VOLATILE'`,
-  );
-  const rows = (await result.getRows()) as [string, boolean][];
-  const names = (aggregate: boolean) => new Set(rows.filter((row) => row[1] === aggregate).map(([name]) => name));
-  return { aggregates: names(true), volatile: names(false) };
+/** Opens a connection, which the caller closes. */
+export async function connectOnDriver(): Promise<DuckDBConnection> {
+  duckdb();
+  database ??= createDatabase();
+  return (await database).connect();
 }
 
 /** A connection for planning one query. Its methods throw VolleyErrors, and may be called concurrently. */
 export class Analyzer {
-  readonly functions: FunctionCatalog;
+  readonly functions = FUNCTIONS;
   readonly #connection: DuckDBConnection;
   readonly #tableIds: number[] = [];
   /** A query is parsed once to find its views, and right afterwards to be resolved. */
   #lastParsed: { readonly sql: string; readonly tree: QueryTree } | undefined;
   #queue: Promise<unknown> = Promise.resolve();
 
-  private constructor(connection: DuckDBConnection, functions: FunctionCatalog) {
+  private constructor(connection: DuckDBConnection) {
     this.#connection = connection;
-    this.functions = functions;
   }
 
   /** Calls `use` with a new connection, and closes it afterwards. */
   static async using<T>(timeZone: string, use: (analyzer: Analyzer) => Promise<T>): Promise<T> {
-    duckdb();
-    database ??= createDatabase();
-    const { instance, functions } = await database;
-    const analyzer = new Analyzer(await instance.connect(), functions);
+    const analyzer = new Analyzer(await connectOnDriver());
     try {
       await analyzer.query(`SET TimeZone = ${quoteString(timeZone)}`);
       return await use(analyzer);

@@ -556,7 +556,7 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
       const rows = await query.rows(false, (rdd: RDD<Record<string, string | null>>) => rdd.collect(options));
       const names = query.columns.map(({ name }) => name);
       const cells = rows.map((row) => names.map((name) => row[name] ?? null));
-      console.log(formatTable(labels, cells, n));
+      console.log(await formatTable(labels, cells, n));
     });
   }
 

@@ -1,9 +1,10 @@
 /** Loads DuckDB, which is an optional peer dependency, and converts its errors. */
 
 import type * as DuckDB from "@duckdb/node-api";
+import type * as NodeBindings from "@duckdb/node-bindings";
 import { type ErrorCode, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
-import { nullValueHint } from "volley/internal";
+import { nullValueHint, requireFromPeer } from "volley/internal";
 
 const PACKAGE = "@duckdb/node-api";
 
@@ -50,15 +51,30 @@ export const FAILURE_MARK = "[SQL_EXECUTION] ";
 /** Follows FAILURE_MARK if the failure is the condition DEFAULT_IGNORED. */
 export const DEFAULT_IGNORED_MARK = "[DEFAULT_IGNORED] ";
 
-let loaded: typeof DuckDB | undefined;
+export type Bindings = typeof NodeBindings;
+
+let api: typeof DuckDB | undefined;
+let bindings: Bindings | undefined;
 
 /** @throws PACKAGE_UNAVAILABLE */
 export function duckdb(): typeof DuckDB {
-  loaded ??= load();
-  return loaded;
+  duckdbBindings();
+  // The build bundles this call. See scripts/patches/duckdb.mjs.
+  api ??= require("@duckdb/node-api") as typeof DuckDB;
+  return api;
 }
 
-function load(): typeof DuckDB {
+/**
+ * Returns the addon, which has the functions of the C API.
+ *
+ * @throws PACKAGE_UNAVAILABLE
+ */
+export function duckdbBindings(): Bindings {
+  bindings ??= loadAddon();
+  return bindings;
+}
+
+function loadAddon(): Bindings {
   const missing = (problem: string, cause?: unknown) =>
     new VolleyError(
       "PACKAGE_UNAVAILABLE",
@@ -69,11 +85,11 @@ function load(): typeof DuckDB {
   let version: string;
   try {
     version = requirePeer<{ version: string }>(`${PACKAGE}/package.json`, "volley/sql").version;
-    if (version === VERSION) return requirePeer<typeof DuckDB>(PACKAGE, "volley/sql");
+    if (version === VERSION) return requireFromPeer<Bindings>(PACKAGE, "@duckdb/node-bindings");
   } catch (error) {
     // The scheduler moves the task to another executor.
     if (VolleyError.is(error) && error.details.isOtherPlatform === true) throw error;
-    const { cause } = error as Error;
+    const cause = VolleyError.is(error) ? error.cause : error;
     if (!String(cause).includes("libduckdb")) throw missing("it cannot be loaded", cause);
     const advice = 'In Next.js, set outputFileTracingIncludes: { "/*": ["./node_modules/@duckdb/node-bindings-*/**"] }';
     throw new VolleyError("PACKAGE_UNAVAILABLE", `the deployment has left out DuckDB's library libduckdb. ${advice}`, {

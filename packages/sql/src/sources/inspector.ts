@@ -1,12 +1,11 @@
-/** Lets DuckDB look at local copies of footers and samples on the driver. User queries never run in this instance. */
+/** Lets DuckDB look at local copies of footers and samples on the driver. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { DuckDBInstance } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import { BASE_SETTINGS, duckdb, parseError } from "../base/duckdb.js";
+import { COPIES_DIRECTORY, connectOnDriver } from "../analysis/analyzer.js";
+import { parseError } from "../base/duckdb.js";
 import { quoteString } from "../base/sql-text.js";
 import { damagedFileError } from "../task/damaged-files.js";
 import type { StagedFile } from "../task/file-scan.js";
@@ -20,13 +19,15 @@ export interface Inspector {
   columnsOf(table: string): Promise<Field[]>;
 }
 
-let instance: Promise<DuckDBInstance> | undefined;
+let numInspections = 0;
 
 /** @throws FILE_DAMAGED if DuckDB cannot read one of the copies */
 export async function inspect<T>(timeZone: string, use: (inspector: Inspector) => Promise<T>): Promise<T> {
-  instance ??= duckdb().DuckDBInstance.create(":memory:", { ...BASE_SETTINGS, temp_directory: "" });
-  const connection = await (await instance).connect();
-  const directory = mkdtempSync(join(tmpdir(), "volley-sql-"));
+  const connection = await connectOnDriver();
+  // This fails if another user of the machine has taken the name.
+  if (numInspections === 0) mkdirSync(COPIES_DIRECTORY, { mode: 0o700 });
+  const directory = mkdtempSync(join(COPIES_DIRECTORY, "copies-"));
+  numInspections++;
   const staged: StagedFile[] = [];
   try {
     await connection.run(`SET TimeZone = ${quoteString(timeZone)}`);
@@ -47,6 +48,7 @@ export async function inspect<T>(timeZone: string, use: (inspector: Inspector) =
     throw VolleyError.is(error) || file === undefined ? error : damagedFileError(error, file, staged);
   } finally {
     connection.closeSync();
-    rmSync(directory, { recursive: true, force: true });
+    numInspections--;
+    rmSync(numInspections === 0 ? COPIES_DIRECTORY : directory, { recursive: true, force: true });
   }
 }

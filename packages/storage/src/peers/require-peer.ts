@@ -2,13 +2,16 @@ import { createRequire } from "node:module";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { checkPeerVersion } from "./peer-versions.js";
 
-type Load = (specifier: string, from: string) => unknown;
+export interface Require {
+  (specifier: string): unknown;
+  resolve(specifier: string): string;
+}
 
-let load: Load = (specifier, from) => createRequire(from)(specifier);
+let requireFrom: (file: string) => Require = createRequire;
 
 /** Replaces the way in which this thread loads peers. Cluster executors fetch them from the driver first. */
-export function setPeerLoader(loader: Load): void {
-  load = loader;
+export function setPeerLoader(loader: typeof requireFrom): void {
+  requireFrom = loader;
 }
 
 /**
@@ -23,7 +26,7 @@ export function setPeerLoader(loader: Load): void {
 export function requirePeer<T>(name: string, feature: string, install: string = name): T {
   checkPeerVersion(name, feature, import.meta.url);
   try {
-    return load(name, import.meta.url) as T;
+    return requireFrom(import.meta.url)(name) as T;
   } catch (cause) {
     if (VolleyError.is(cause) && cause.details.isOtherPlatform === true) throw cause;
     const [reason] = String((cause as Error | undefined)?.message).split("\n");
@@ -33,4 +36,9 @@ export function requirePeer<T>(name: string, feature: string, install: string = 
       { cause },
     );
   }
+}
+
+/** Loads a dependency of an optional peer. Under pnpm, only that peer can resolve it. */
+export function requireFromPeer<T>(peer: string, dependency: string): T {
+  return requireFrom(requireFrom(import.meta.url).resolve(`${peer}/package.json`))(dependency) as T;
 }

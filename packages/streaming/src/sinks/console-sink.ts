@@ -32,7 +32,7 @@ export function consoleSink(options: ConsoleSinkOptions = {}): Sink<unknown> {
       const isEmpty = (await rdd.count()) === 0;
       const table = isEmpty
         ? "no rows"
-        : formatRows(await rdd.take(numRows + 1), numRows, truncate ? undefined : describeWhole);
+        : await formatRows(await rdd.take(numRows + 1), numRows, truncate ? undefined : describeWhole);
       console.log([RULE, `Batch: ${batchId}`, RULE, table].join("\n"));
     },
   };

@@ -8,7 +8,7 @@ import { LOG_LEVELS, type LogLevel } from "@volley/driver/observe/observers.js";
 import type { RunSummary } from "@volley/driver/observe/run-summary.js";
 import { SPARK_LOG_LEVELS, type SparkLogLevel } from "@volley/driver/observe/spark-log-levels.js";
 import type { StatusTracker } from "@volley/driver/observe/status-tracker.js";
-import { Driver } from "@volley/driver/runtime/driver.js";
+import type { Driver } from "@volley/driver/runtime/driver.js";
 import type { MinPartitions } from "@volley/engine/compiler/prepare-tools.js";
 import { rejectSurplusArguments } from "@volley/engine/lib/arguments/argument-count.js";
 import { checkOptions } from "@volley/engine/lib/arguments/check-options.js";
@@ -121,7 +121,7 @@ export class VolleyContext {
 
   private constructor(parts: ContextParts) {
     // Plain JavaScript can call the private constructor, and Spark users are likely to try.
-    if (!(parts?.driver instanceof Driver))
+    if (parts?.driver === undefined)
       throwInvalid("create a context with `await VolleyContext.create({ ... })`, not with `new`");
     const { driver, appName, master, parallelism, uiLink, stop } = parts;
     this.services = new ContextServices({

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { within } from "@volley/driver/runtime/executors/within.js";
+import { slotPreloads } from "@volley/engine/closure/known-values.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
 import {
   applicationDirectoryName,
@@ -83,6 +84,7 @@ export class LocalSource implements ClusterManager {
         ...(tls === undefined ? {} : { tls }),
         decommissionMs,
         terminals: driverTerminals(),
+        preloads: slotPreloads,
         localDir: join(this.directory, `executor-${request.executorId}`),
         applicationDir: this.directory,
       },

@@ -10,7 +10,7 @@ import { EventLogObjects } from "@volley/driver/observe/event-log-objects.js";
 import { Observers } from "@volley/driver/observe/observers.js";
 import { Uploader } from "@volley/driver/observe/uploader.js";
 import { writeStderr } from "@volley/driver/observe/write-stderr.js";
-import { Driver, type DriverConfig } from "@volley/driver/runtime/driver.js";
+import type { Driver, DriverConfig } from "@volley/driver/runtime/driver.js";
 import type { UiServer } from "@volley/driver/ui/server.js";
 import { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 import type { StoreOptions } from "@volley/engine/wire/store-settings.js";
@@ -39,6 +39,8 @@ export async function startDriver(
 ): Promise<StartedDriver> {
   const options = withProfileDestination(given);
   const observers = await createObservers(options, config.applicationId);
+  // Local executors have been started, and load their code meanwhile.
+  const { Driver } = await import("@volley/driver/runtime/driver.js");
   const driver = await Driver.start({
     ...config,
     appName: options.appName,

@@ -30,11 +30,11 @@ it.each([
   ["at readSecret:12", "at readSecret:12"],
 ])("hides the credentials of %s", (text, expected) => expect(hideCredentials(text)).toBe(expected));
 
-it("hides them in the records of messages, but not in those that show() prints", () => {
+it("hides them in the records of messages, but not in those that show() prints", async () => {
   const row = { key: "k", user: { credentials: { a: 1 }, password: null }, line: '{"password":"x"}' };
   expect(describeRecord(row)).toBe(
     '{ key: "k", user: { credentials: [hidden], password: null }, line: "{\\"password\\":[hidden]}" }',
   );
   expect(describeValueAt("user.password", "x")).toBe('field "user.password" has the value [hidden]');
-  expect(formatRows([{ user: { password: "x" } }], 1)).toContain('password: "x"');
+  expect(await formatRows([{ user: { password: "x" } }], 1)).toContain('password: "x"');
 });

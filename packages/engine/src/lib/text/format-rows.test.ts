@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { formatRows } from "./format-rows.js";
 
-const cellsOf = (rows: unknown[], n = 20) =>
-  formatRows(rows, n)
+const cellsOf = async (rows: unknown[], n = 20) =>
+  (await formatRows(rows, n))
     .split("\n")
     .filter((line) => !line.startsWith("+"))
     .map((line) =>
@@ -12,17 +12,17 @@ const cellsOf = (rows: unknown[], n = 20) =>
         .join("|"),
     );
 
-it("gives records a column for each field of any row", () => {
+it("gives records a column for each field of any row", async () => {
   const rows = [
     { id: 1n, at: new Date(0) },
     { id: null, tags: ["a"] },
   ];
-  expect(cellsOf(rows)).toEqual(["|id|at|tags|", "|1|1970-01-01T00:00:00.000Z||", '|null||["a"]|']);
+  expect(await cellsOf(rows)).toEqual(["|id|at|tags|", "|1|1970-01-01T00:00:00.000Z||", '|null||["a"]|']);
 });
 
-it("shows pairs as keys and values, and says if there are more rows", () => {
+it("shows pairs as keys and values, and says if there are more rows", async () => {
   expect(
-    cellsOf(
+    await cellsOf(
       [
         ["a", 19],
         ["b", 2],
@@ -32,7 +32,7 @@ it("shows pairs as keys and values, and says if there are more rows", () => {
   ).toEqual(["|key|value|", "|a|19|", "only showing the first 1 row"]);
 });
 
-it("shows other rows in one column, without control characters", () => {
-  expect(cellsOf(["\u001b[2J", 1.5, undefined])).toEqual(["|value|", "|\\x1b[2J|", "|1.5|", "|undefined|"]);
-  expect(cellsOf([])).toEqual(["|value|"]);
+it("shows other rows in one column, without control characters", async () => {
+  expect(await cellsOf(["\u001b[2J", 1.5, undefined])).toEqual(["|value|", "|\\x1b[2J|", "|1.5|", "|undefined|"]);
+  expect(await cellsOf([])).toEqual(["|value|"]);
 });

@@ -8,7 +8,7 @@ type Describe = (value: unknown) => string;
  * Formats the first `n` rows of an RDD as a table. Records have a column per field, and pairs a key and a value. With
  * `describeWhole`, that function writes the nested values, and no cell is cut.
  */
-export function formatRows(rows: readonly unknown[], n: number, describeWhole?: Describe): string {
+export function formatRows(rows: readonly unknown[], n: number, describeWhole?: Describe): Promise<string> {
   const table = (names: string[], cellsOf: (row: never) => readonly unknown[]) =>
     formatTable(
       names,

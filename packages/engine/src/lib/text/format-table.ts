@@ -1,18 +1,21 @@
 /** Formats the output of `RDD.show` and `DataFrame.show`. */
 
-import stringWidth from "string-width";
 import { escapeControls } from "./terminal-text.js";
 
 const MAX_CELL_WIDTH = 40;
 
 /** Shows the first `n` of the rows, and says if there are more. `rows` hold text, or null for NULL. */
-export function formatTable(
+export async function formatTable(
   names: readonly string[],
   rows: readonly (readonly (string | null)[])[],
   n: number,
   truncate = true,
-): string {
-  const lines = [names, ...rows.slice(0, n)].map((cells) => cells.map((cell) => formatCell(cell, truncate)));
+): Promise<string> {
+  // It compiles a pattern of all emoji when it is imported. In a terminal, a Japanese character takes two columns.
+  const { default: stringWidth } = await import("string-width");
+  const lines = [names, ...rows.slice(0, n)].map((cells) =>
+    cells.map((cell) => formatCell(cell, truncate)).map((text) => ({ text, width: stringWidth(text) })),
+  );
   const widths = names.map((_, column) =>
     lines.reduce((width, cells) => Math.max(width, cells[column]?.width ?? 0), 0),
   );
@@ -25,11 +28,8 @@ export function formatTable(
   return [rule, header, rule, ...body, rule, ...note].join("\n");
 }
 
-/** The width is in columns of a terminal, of which a Japanese character takes two. */
-function formatCell(value: string | null, truncate: boolean): { text: string; width: number } {
+function formatCell(value: string | null, truncate: boolean): string {
   const characters = [...escapeControls(value ?? "NULL")];
-  const text = (
-    truncate && characters.length > MAX_CELL_WIDTH ? [...characters.slice(0, MAX_CELL_WIDTH - 1), "…"] : characters
-  ).join("");
-  return { text, width: stringWidth(text) };
+  const isCut = truncate && characters.length > MAX_CELL_WIDTH;
+  return (isCut ? [...characters.slice(0, MAX_CELL_WIDTH - 1), "…"] : characters).join("");
 }

@@ -1,0 +1,27 @@
+import { expect, it } from "vitest";
+import { ReusedTable, ReusedTables } from "./reused-tables.js";
+
+const bytesOf = (fill: number) => new Uint8Array(1 << 16).fill(fill);
+const copyIn = (tables: ReusedTables, fill: number, node = 0) => tables.copyOf(node, bytesOf(fill), () => ({ fill }));
+
+function release(value: object): object {
+  ReusedTable.of(value)!.isFree = true;
+  return value;
+}
+
+it("gives an unchanged table to a later action that captures the same bytes", () => {
+  const first = release(copyIn(new ReusedTables(), 1));
+  expect(copyIn(new ReusedTables(), 2)).toEqual({ fill: 2 });
+  expect(copyIn(new ReusedTables(), 1, 7)).toBe(first);
+});
+
+it("decodes a table again while its copy is in use or changed", () => {
+  const first = copyIn(new ReusedTables(), 3);
+  expect(copyIn(new ReusedTables(), 3)).not.toBe(first);
+});
+
+it("keeps two equal tables of one function apart", () => {
+  release(copyIn(new ReusedTables(), 4));
+  const tables = new ReusedTables();
+  expect(copyIn(tables, 4, 0)).not.toBe(copyIn(tables, 4, 1));
+});
