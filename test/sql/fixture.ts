@@ -5,8 +5,8 @@ import { afterAll } from "vitest";
 import { VolleyContext, VolleyError, type VolleyOptions } from "volley";
 import { openDuckDb } from "./oracle.ts";
 
-/** The option of the sessions in the files that one-query.test.ts runs a second time. */
-export const distribute = process.env["SQL_DISTRIBUTE"] === "auto" ? "auto" : "always";
+/** The option of the sessions in the files that distributed.test.ts runs a second time. Users get "auto". */
+export const distribute = process.env["SQL_DISTRIBUTE"] === "always" ? "always" : "auto";
 
 let shared: VolleyContext | undefined;
 
