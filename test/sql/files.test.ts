@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
@@ -161,6 +161,17 @@ describe("writing", () => {
       expect((await errorOf(frame.write[format](plain))).code).toBe("OUTPUT_EXISTS");
     },
   );
+
+  it("gives a file that DuckDB has written in place the mode, the checksum and the count of an RDD's", async () => {
+    const [own, other] = [join(directory, "in-place"), join(directory, "by-rdd")];
+    const numbers = [7, -0, 0, 1.5, 2 ** 53 - 1, -(2 ** 31)].map((n) => ({ n, key: "a" }));
+    const saved = await session.createDataFrame(numbers, "n double, key string").write.csv(own, { partitionBy: "key" });
+    expect(saved).toEqual(await vc.parallelize(numbers, 1).saveAsCsvFile(other, { partitionBy: "key" }));
+    const [part, otherPart] = [own, other].map((path) => join(path, "key=a/part-00000.csv"));
+    expect(readFileSync(part, "utf8")).toBe("n\n7\n-0\n0\n1.5\n9007199254740991\n-2147483648\n");
+    expect(statSync(part).mode).toBe(statSync(otherPart).mode);
+    expect(readFileSync(join(own, "_SUCCESS"), "utf8")).toBe(readFileSync(join(other, "_SUCCESS"), "utf8"));
+  });
 
   it("keeps the order, the digits of sums, and the columns of an empty result", async () => {
     const small = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 });
