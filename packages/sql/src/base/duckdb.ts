@@ -1,6 +1,8 @@
 /** Loads DuckDB, which is an optional peer dependency, and converts its errors. */
 
+import { createRequire } from "node:module";
 import type * as DuckDB from "@duckdb/node-api";
+import type * as NodeBindings from "@duckdb/node-bindings";
 import { type ErrorCode, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
 import { nullValueHint } from "volley/internal";
@@ -56,6 +58,19 @@ let loaded: typeof DuckDB | undefined;
 export function duckdb(): typeof DuckDB {
   loaded ??= load();
   return loaded;
+}
+
+export type Bindings = typeof NodeBindings;
+
+let bindings: Bindings | undefined;
+
+/** Returns the C API. It is a dependency of the peer, so only that can resolve it. */
+export function duckdbBindings(): Bindings {
+  if (bindings !== undefined) return bindings;
+  const api = duckdb();
+  const peer = Object.values(createRequire(import.meta.url).cache).find((module) => module?.exports === api);
+  bindings = peer!.require("@duckdb/node-bindings") as Bindings;
+  return bindings;
 }
 
 function load(): typeof DuckDB {

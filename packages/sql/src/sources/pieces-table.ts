@@ -1,4 +1,4 @@
-/** Tables whose partitions are Parquet pieces: cached DataFrames, and rows from JavaScript. */
+/** Tables whose partitions are those of an RDD: the Parquet pieces of cached DataFrames, and rows from JavaScript. */
 
 import type { RDD } from "volley";
 import { VolleyError } from "volley";
@@ -24,11 +24,11 @@ import { measurePieces, type Piece } from "../task/pieces.js";
 import { uncounted } from "../task/uncounted.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { sqlTypeOf } from "../types/value-types.js";
-import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan } from "./table.js";
+import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan, vectorsInput } from "./table.js";
 
-interface PiecesTableOptions {
+interface PiecesTableOptions<T = Piece> {
   readonly label: string;
-  readonly rdd: RDD<Piece>;
+  readonly rdd: RDD<T>;
   readonly partitions: number;
   readonly columns: readonly TableColumn[];
   readonly rows: number;
@@ -41,15 +41,14 @@ const ROWS_PER_PARTITION = 100_000;
 const SAMPLE_ROWS = 1000;
 const ASSUMED_BYTES_PER_VALUE = 12;
 
-export function piecesTable({
-  label,
-  rdd,
-  partitions,
-  columns,
-  rows,
-  bytes,
-  distributedFor,
-}: PiecesTableOptions): Table {
+export function piecesTable(options: PiecesTableOptions): Table {
+  return rddTable(options, piecesInput);
+}
+
+function rddTable(
+  { label, rdd, partitions, columns, rows, bytes, distributedFor }: PiecesTableOptions<unknown>,
+  inputOf: typeof piecesInput,
+): Table {
   const scan = async (bindings: readonly ColumnBinding[], count: number): Promise<TableScan> => ({
     source: {
       kind: "partitions",
@@ -58,7 +57,7 @@ export function piecesTable({
       bytes: bytesOfColumns(bytes, bindings, columns),
       cheap: false,
     },
-    input: piecesInput(count === partitions ? rdd : replicate(rdd, count), columns, bindings),
+    input: inputOf(count === partitions ? rdd : replicate(rdd, count), columns, bindings),
   });
   return {
     columns,
@@ -143,7 +142,7 @@ export async function rowsTable(
   const rows = isArray ? data.length : partitions * ROWS_PER_PARTITION;
   const bytes = rows * columns.length * ASSUMED_BYTES_PER_VALUE;
   const reasonOfArray = partitions > 1 ? "it reads a large array" : undefined;
-  const table = piecesTable({
+  const options = {
     label: "rows",
     rdd,
     partitions: Math.max(1, partitions),
@@ -151,8 +150,8 @@ export async function rowsTable(
     rows,
     bytes,
     distributedFor: isArray ? reasonOfArray : "it reads an RDD",
-  });
-  return { ...table, mayVary: !isArray || schema?.kind === "zod" };
+  };
+  return { ...rddTable(options, vectorsInput), mayVary: !isArray || schema?.kind === "zod" };
 }
 
 async function declaredColumns(schema: GivenSchema, analyzer: Action["analyzer"]): Promise<readonly TableColumn[]> {

@@ -22,7 +22,7 @@ import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitInput } from "./file-table.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
-import { type Action, emptyQuery, piecesInput, type Table, type TableScan } from "./table.js";
+import { type Action, emptyQuery, vectorsInput, type Table, type TableScan } from "./table.js";
 import { sampleCallOf } from "./text-samples.js";
 
 export interface RecordSource extends ZodColumns {
@@ -102,7 +102,7 @@ async function scanRecords(
       ...scanSource({ ...source, listed, files, selected, count: Math.max(1, count), findings: explained }),
       cheap: false,
     },
-    input: piecesInput(
+    input: vectorsInput(
       rdd,
       columns,
       bindings.map(({ name }, index) => ({ name, index })),

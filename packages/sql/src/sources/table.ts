@@ -134,7 +134,19 @@ export function piecesInput(
   return { rdd, empty, reader: { kind: "pieces", select } };
 }
 
-/** Returns the select list that decodes such pieces, and a query for when there are none. By default, it reads all columns. */
+/** Returns the input that reads the vectors of `ingestRows`. */
+export function vectorsInput(
+  rdd: RDD<unknown>,
+  columns: readonly StoredColumn[],
+  bindings: readonly ColumnBinding[],
+): TaskInput {
+  // A table needs a column to have rows.
+  const read = bindings.length === 0 ? [{ name: "unread", index: 0 }] : bindings;
+  const typed = read.map(({ name, index }) => ({ name, index, type: columns[index]!.type }));
+  return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "vectors", columns: typed } };
+}
+
+/** Returns the select list that decodes Parquet pieces, and a query for when there are none. By default, it reads all columns. */
 export function piecesSelect(
   columns: readonly StoredColumn[],
   bindings: readonly ColumnBinding[] = columns.map((_, index) => ({ name: `_${index}`, index })),

@@ -1,20 +1,19 @@
-/** Converts a partition of JavaScript objects to Parquet pieces. */
+/** Converts a partition of JavaScript objects to the columns of a `VectorTable`. */
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import type { Batch } from "volley/extend";
 import { showValue, warnOnce } from "volley/internal";
 import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
-import { duckdb, executionError } from "../base/duckdb.js";
-import { encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
-import { type SqlType, structType, type TableColumn, transferType } from "../types/sql-type.js";
-import { KernelConnection } from "./kernel.js";
-import { copyToFiles } from "./outputs.js";
-import { cutIntoPieces, type Piece } from "./pieces.js";
+import { structType, type TableColumn } from "../types/sql-type.js";
 import { unknownFieldFinder } from "./unknown-fields.js";
+import { VECTOR_ROWS, type Values } from "./vector-table.js";
 
 export const INGESTED = "ingested";
+
+export type Batches = AsyncIterable<Pick<Batch<unknown>, "rows">>;
+type AddRow = (row: unknown, columns: DuckDBValue[][]) => void;
 
 export interface IngestSpec {
   readonly columns: readonly TableColumn[];
@@ -25,51 +24,37 @@ export interface IngestSpec {
   readonly schema?: ZodSchema | undefined;
 }
 
-export async function* ingestRows(spec: IngestSpec, batches: AsyncIterable<Batch<unknown>>): AsyncGenerator<Piece> {
-  const { columns } = spec;
-  const connection = await KernelConnection.open(spec.timeZone);
-  const types = columns.map(({ type }) => transferType(type));
-  await ingest(connection, types, batches, rowConverter(spec));
-
-  const items = columns.map(({ type }, index) => `${encode(`CAST(c${index} AS ${type.sql})`, type)} AS c${index}`);
-  const files = await copyToFiles(connection, `SELECT ${items.join(", ")} FROM ${INGESTED}`, "exchange").catch(
-    (error: unknown) => Promise.reject(executionError(error)),
-  );
-  connection.close();
-  for (const { path, rows } of files) yield* cutIntoPieces(path, rows);
+/** Yields the values of each column for a vector of rows. They stay in the task, whose query appends them. */
+export function ingestRows(spec: IngestSpec, batches: Batches): AsyncGenerator<Values[]> {
+  return inVectors(batches, spec.columns.length, rowConverter(spec));
 }
 
-/** Creates the table `INGESTED`, with the columns `c0`, `c1` and so on. */
-export async function ingest(
-  connection: KernelConnection,
-  types: readonly SqlType[],
-  batches: AsyncIterable<Pick<Batch<unknown>, "rows">>,
-  convert: (row: unknown) => DuckDBValue[],
-): Promise<void> {
-  await connection.run(
-    `CREATE TEMP TABLE ${INGESTED} (${types.map(({ sql }, index) => `c${index} ${sql}`).join(", ")})`,
-  );
-  const appender = await connection.native.createAppender(INGESTED, "main", "temp");
-  try {
-    const writer = duckdb().DuckDBDataChunkWriter.forAppender(appender);
-    for await (const batch of batches) {
-      for (const row of batch.rows()) writer.appendRow(convert(row));
+/** `add` pushes each value of a row to its column. */
+export async function* inVectors(batches: Batches, width: number, add: AddRow): AsyncGenerator<Values[]> {
+  const empty = () => Array.from({ length: width }, (): DuckDBValue[] => []);
+  let columns = empty();
+  for await (const batch of batches) {
+    for (const row of batch.rows()) {
+      add(row, columns);
+      if (columns[0]!.length < VECTOR_ROWS) continue;
+      yield columns;
+      columns = empty();
     }
-    writer.flush();
-  } finally {
-    appender.closeSync();
   }
+  if (columns[0]!.length > 0) yield columns;
 }
 
-export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: unknown) => DuckDBValue[] {
+function rowConverter({ columns, inferred, schema }: IngestSpec): AddRow {
   const fields = columns.map((column) => ({
-    ...column,
+    name: column.name,
+    notNull: column.notNull,
+    isBigint: column.type.id === "BIGINT",
     convert: fromJs(column.type, `column "${column.name}"`, column.declared),
   }));
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
   let isFirst = true;
-  return (input) => {
+  return (input, values) => {
     const isList = !inferred && schema === undefined && Array.isArray(input);
     if (isList && input.length !== columns.length) throw invalid(`a row must have ${columns.length} values`, input);
     const row = isList
@@ -80,11 +65,14 @@ export function rowConverter({ columns, inferred, schema }: IngestSpec): (row: u
     isFirst = false;
     const extra = findUnknown?.(row);
     if (extra !== undefined) throw invalid(`pass a schema, because the first rows have no field "${extra}"`, row);
-    return fields.map(({ name, notNull, convert }) => {
-      const value = convert(fieldOf(row, name));
+    for (let index = 0; index < fields.length; index++) {
+      const { name, notNull, isBigint, convert } = fields[index]!;
+      const field = fieldOf(row, name);
+      // A vector takes such a number without the cost of a bigint.
+      const value = isBigint && Number.isSafeInteger(field) ? (field as number) : convert(field);
       if (value === null && notNull) throw invalid(`column "${name}" is declared "not null"`, row);
-      return value;
-    });
+      values[index]!.push(value);
+    }
   };
 }
 

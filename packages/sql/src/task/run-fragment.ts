@@ -19,6 +19,7 @@ import {
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
+import { type SqlType, transferType } from "../types/sql-type.js";
 import { findDamagedFile } from "./damaged-files.js";
 import {
   type FileScanSpec,
@@ -36,15 +37,22 @@ import { startProfile } from "./profile.js";
 import { firstRowPosition, resetRowPositions } from "./row-positions.js";
 import { isLongLineError, isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
+import { type Values, VectorTable } from "./vector-table.js";
 
-/** One parent RDD of a fragment, whose rows are Parquet pieces or file splits. */
+/** One parent RDD of a fragment, whose rows are Parquet pieces, the vectors of `ingestRows`, or file splits. */
 export interface InputSpec {
   /** The name by which the fragment reads the input. */
   readonly name: string;
   /** A query with the input's columns and no rows. */
   readonly empty: string;
-  readonly reader: { readonly kind: "pieces"; readonly select: string } | ({ readonly kind: "files" } & FileScanSpec);
+  readonly reader: { readonly kind: "pieces"; readonly select: string } | VectorReader | ({ readonly kind: "files" } & FileScanSpec);
   readonly keyFilters?: readonly KeyFilter[] | undefined;
+}
+
+interface VectorReader {
+  readonly kind: "vectors";
+  /** The columns to read, of which there is at least one. */
+  readonly columns: readonly { readonly name: string; readonly index: number; readonly type: SqlType }[];
 }
 
 /** Marks a fragment that is the whole query, as the user wrote it. */
@@ -91,6 +99,8 @@ interface Received {
   readonly partition: number;
   readonly pieces: ReadonlyMap<InputSpec, readonly string[]>;
   readonly parts: ReadonlyMap<InputSpec, readonly SplitPart[]>;
+  /** The queries of the inputs that have been appended to tables. */
+  readonly appended: Map<InputSpec, string>;
 }
 
 type Rows = Iterable<unknown> | AsyncIterable<unknown>;
@@ -108,10 +118,14 @@ export async function runFragment(
 ): Promise<Rows> {
   // Exchanges are read before DuckDB's memory is reserved, because fetching them needs memory too.
   const received = await receive(spec, parameters);
-  // The inputs that have just been read say nothing about the query.
-  currentScan().showShare(0);
   const { slots = sharesOf(spec.stageTasks) } = spec.whole ?? {};
   const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);
+  for (const [index, input] of spec.inputs.entries()) {
+    const batches = parameters[index] as AsyncIterable<Batch<Values[]>>;
+    if (input.reader.kind === "vectors") received.appended.set(input, await append(connection, input.reader, batches));
+  }
+  // The inputs that have just been read say nothing about the query.
+  currentScan().showShare(0);
   connection.parameters = bindParameters(spec.whole?.parameters ?? []);
   let functionError: unknown;
   const closeFunctions = bindFunctions(connection, functions, (error) => {
@@ -166,6 +180,7 @@ async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Prom
   const pieces = new Map<InputSpec, string[]>();
   const parts = new Map<InputSpec, SplitPart[]>();
   for (const [index, input] of spec.inputs.entries()) {
+    if (input.reader.kind === "vectors") continue;
     if (input.reader.kind === "pieces") {
       pieces.set(input, await assembleFiles(parameters[index] as AsyncIterable<Batch<Piece>>, newScratchDirectory()));
       continue;
@@ -179,7 +194,21 @@ async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Prom
       splits.flatMap((split) => split.parts),
     );
   }
-  return { partition: spec.firstPartition + (parameters.at(-1) as number), pieces, parts };
+  return { partition: spec.firstPartition + (parameters.at(-1) as number), pieces, parts, appended: new Map() };
+}
+
+/** Returns the query of the rows. */
+async function append(
+  connection: KernelConnection,
+  { columns }: VectorReader,
+  batches: AsyncIterable<Batch<Values[]>>,
+): Promise<string> {
+  using table = await VectorTable.create(connection, columns.map(({ type }) => transferType(type)));
+  for await (const batch of batches) {
+    for (const vectors of batch.rows()) table.append(columns.map(({ index }) => vectors[index]!));
+  }
+  const items = columns.map(({ name, type }, at) => `CAST(c${at} AS ${type.sql}) AS ${name}`);
+  return `SELECT ${items.join(", ")} FROM ${table.name}`;
 }
 
 /** Returns the query of each input. Adds the files of each scan to `scans`. */
@@ -200,6 +229,7 @@ async function tablesOf(
   async function queryOf(input: InputSpec): Promise<string | undefined> {
     const { reader, keyFilters = [] } = input;
     if (reader.kind === "pieces") return queryOfPieces(reader.select, received.pieces.get(input)!);
+    if (reader.kind === "vectors") return received.appended.get(input);
     const staged: StagedFile[] = [];
     scans.push(staged);
     const joinKeys = keyFilters.map((filter) => ({ operand: filter.operand, test: () => keyRange(filter) }));

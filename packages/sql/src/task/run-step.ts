@@ -6,12 +6,13 @@ import { quoteName, withTables } from "../base/sql-text.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { type Field, transferType } from "../types/sql-type.js";
 import { stateCodec, stateType } from "../types/state-values.js";
-import { INGESTED, type IngestSpec, ingest, rowConverter } from "./ingest-rows.js";
+import { type Batches, INGESTED, type IngestSpec, ingestRows, inVectors } from "./ingest-rows.js";
 import { KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { queryOfPieces, type Seeds, saltUuids, seedRandom } from "./run-fragment.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
+import { VectorTable } from "./vector-table.js";
 
 /** The table that holds the rows at the watermark. */
 export const TIMED = "timed";
@@ -70,8 +71,6 @@ const CLOCK_FUNCTIONS = {
   today: "DATE",
 };
 
-type Batches = AsyncIterable<Pick<Batch<unknown>, "rows">>;
-
 /** `parameters` are the batches of each parent, followed by the partition. */
 export async function runStep(
   spec: StepSpec,
@@ -129,13 +128,18 @@ async function* continued<T>(first: IteratorResult<T>, rest: AsyncIterator<T>): 
   yield* { [Symbol.asyncIterator]: () => rest };
 }
 
-function ingestInput(connection: KernelConnection, input: StepSpec["input"], batches: Batches): Promise<void> {
+async function ingestInput(connection: KernelConnection, input: StepSpec["input"], batches: Batches): Promise<void> {
   const types = input.columns.map(({ type }) => (input.kind === "records" ? transferType(type) : stateType(type)));
-  if (input.kind === "records") return ingest(connection, types, batches, rowConverter(input));
-  const codecs = input.columns.map(({ type }) => stateCodec(type));
-  return ingest(connection, types, batches, (row) =>
-    codecs.map(({ write }, index) => write((row as unknown[])[index])),
-  );
+  using table = await VectorTable.create(connection, types, INGESTED);
+  const vectors = input.kind === "records" ? ingestRows(input, batches) : stateVectors(input.columns, batches);
+  for await (const columns of vectors) table.append(columns);
+}
+
+function stateVectors(fields: readonly Field[], batches: Batches) {
+  const codecs = fields.map(({ type }) => stateCodec(type));
+  return inVectors(batches, codecs.length, (row, columns) => {
+    for (let at = 0; at < codecs.length; at++) columns[at]!.push(codecs[at]!.write((row as unknown[])[at]));
+  });
 }
 
 /** As in Spark, the current time is that of the batch, also when the batch is repeated. The macros end with the connection. */

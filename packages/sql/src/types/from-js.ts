@@ -122,8 +122,10 @@ function tryFromJs(
       const toValue = fromJs(childType(type, 1), `a value of ${label}`, map?.value);
       const toEntry = ([key, value]: [unknown, unknown]) => ({ key: toKey(key), value: toValue(value) });
       return (value) => {
-        const entries = entriesOf(value);
-        return entries && api.mapValue(entries.map(toEntry));
+        const entries = entriesOf(value)?.map(toEntry);
+        // DuckDB does not check the maps of a vector. Two Dates, for example, may be the same key.
+        const keys = new Set(entries?.flatMap(({ key }) => (key === null ? [] : String(key))));
+        return keys.size === entries?.length ? api.mapValue(entries) : undefined;
       };
     }
     case "STRUCT": {
