@@ -244,6 +244,15 @@ export class LineScanner {
     const bytes = this.#bytes;
     const start = this.#at;
     let end = start;
+    // The usual number is a short integer before a comma, which one pass reads.
+    let whole = 0;
+    let next = bytes[end]!;
+    for (; next >= ZERO && next <= NINE; next = bytes[++end]!) whole = 10 * whole + next - ZERO;
+    const digits = end - start;
+    if (next === COMMA && (digits === 1 || (digits > 1 && digits < 10 && bytes[start] !== ZERO))) {
+      this.#at = end;
+      return whole;
+    }
     // A number ends at a space, a comma or either closing bracket.
     for (let byte = bytes[end]!; byte > SPACE && byte !== COMMA && (byte | 32) !== CLOSE_OBJECT;) byte = bytes[++end]!;
     this.#at = end;

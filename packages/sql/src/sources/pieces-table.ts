@@ -24,7 +24,15 @@ import { measurePieces, type Piece } from "../task/pieces.js";
 import { uncounted } from "../task/uncounted.js";
 import type { TableColumn } from "../types/sql-type.js";
 import { sqlTypeOf } from "../types/value-types.js";
-import { type Action, bytesOfColumns, type GivenSchema, piecesInput, type Table, type TableScan, vectorsInput } from "./table.js";
+import {
+  type Action,
+  bytesOfColumns,
+  type GivenSchema,
+  piecesInput,
+  type Table,
+  type TableScan,
+  vectorsInput,
+} from "./table.js";
 
 interface PiecesTableOptions<T = Piece> {
   readonly label: string;

@@ -5,7 +5,7 @@
  */
 
 import type { ReadCsvOptions } from "volley";
-import { type InputFile, mapBatchesAsync } from "volley/extend";
+import type { InputFile } from "volley/extend";
 import { readRecordFiles, sampleRecordFiles } from "volley/formats";
 import { isOptimized, withoutSecrets } from "volley/internal";
 import { converterTo, fieldSchema, formatScalar, simpleChecks, typeOfSchema, type ZodSchema } from "volley/schema";
@@ -13,7 +13,7 @@ import { quoteString } from "../base/sql-text.js";
 import type { Expression } from "../logical/nodes.js";
 import { allOf } from "../logical/range-tests.js";
 import type { ScanRequest } from "../logical/scan-requests.js";
-import { ingestRows } from "../task/ingest-rows.js";
+import { ingestRecords } from "../task/ingest-rows.js";
 import { partitionLiteral } from "../task/scan-query.js";
 import { isTimestamp, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
@@ -22,7 +22,7 @@ import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitInput } from "./file-table.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
-import { type Action, emptyQuery, vectorsInput, type Table, type TableScan } from "./table.js";
+import { type Action, emptyQuery, type Table, type TableScan, vectorsInput } from "./table.js";
 import { sampleCallOf } from "./text-samples.js";
 
 export interface RecordSource extends ZodColumns {
@@ -92,10 +92,9 @@ async function scanRecords(
   );
   const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
   const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);
-  const ingest = ingestRows.bind(undefined, { columns, timeZone: settings.timeZone, inferred: false });
-  const rdd = site.attribute(() =>
-    mapBatchesAsync(count === 0 ? context.parallelize<unknown>([], 1) : records, ingest, { name }),
-  );
+  const arePlain = simpleChecks(source.schema) !== undefined;
+  const ingest = ingestRecords.bind(undefined, { columns, timeZone: settings.timeZone, inferred: false, arePlain });
+  const rdd = site.attribute(() => (count === 0 ? context.parallelize<unknown>([], 1) : records).mapPartitions(ingest));
   return {
     // Running the scan again would repeat the user's transforms and add bad records to the accumulator twice.
     source: {

@@ -8,11 +8,12 @@ import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
 import { fromJs } from "../types/from-js.js";
 import { structType, type TableColumn } from "../types/sql-type.js";
 import { unknownFieldFinder } from "./unknown-fields.js";
-import { VECTOR_ROWS, type Values } from "./vector-table.js";
+import { type Values, VECTOR_ROWS } from "./vector-table.js";
 
 export const INGESTED = "ingested";
 
 export type Batches = AsyncIterable<Pick<Batch<unknown>, "rows">>;
+/** Pushes each value of a row to its column. */
 type AddRow = (row: unknown, columns: DuckDBValue[][]) => void;
 
 export interface IngestSpec {
@@ -22,29 +23,37 @@ export interface IngestSpec {
   readonly inferred: boolean;
   /** Checks and converts each row first. */
   readonly schema?: ZodSchema | undefined;
+  /** Set if the rows are known to be plain objects of scalars, so that no part of them has `toJSON`. */
+  readonly arePlain?: boolean;
 }
 
 /** Yields the values of each column for a vector of rows. They stay in the task, whose query appends them. */
 export function ingestRows(spec: IngestSpec, batches: Batches): AsyncGenerator<Values[]> {
-  return inVectors(batches, spec.columns.length, rowConverter(spec));
+  return batchVectors(batches, spec.columns.length, rowConverter(spec));
 }
 
-/** `add` pushes each value of a row to its column. */
-export async function* inVectors(batches: Batches, width: number, add: AddRow): AsyncGenerator<Values[]> {
+/** Like `ingestRows`, for a synchronous source. It saves measuring each row for a batch. */
+export function ingestRecords(spec: IngestSpec, rows: Iterable<unknown>): Iterable<Values[]> {
+  return inVectors(rows, spec.columns.length, rowConverter(spec));
+}
+
+export async function* batchVectors(batches: Batches, width: number, add: AddRow): AsyncGenerator<Values[]> {
+  for await (const batch of batches) yield* inVectors(batch.rows(), width, add);
+}
+
+function* inVectors(rows: Iterable<unknown>, width: number, add: AddRow): Generator<Values[]> {
   const empty = () => Array.from({ length: width }, (): DuckDBValue[] => []);
   let columns = empty();
-  for await (const batch of batches) {
-    for (const row of batch.rows()) {
-      add(row, columns);
-      if (columns[0]!.length < VECTOR_ROWS) continue;
-      yield columns;
-      columns = empty();
-    }
+  for (const row of rows) {
+    add(row, columns);
+    if (columns[0]!.length < VECTOR_ROWS) continue;
+    yield columns;
+    columns = empty();
   }
   if (columns[0]!.length > 0) yield columns;
 }
 
-function rowConverter({ columns, inferred, schema }: IngestSpec): AddRow {
+function rowConverter({ columns, inferred, schema, arePlain }: IngestSpec): AddRow {
   const fields = columns.map((column) => ({
     name: column.name,
     notNull: column.notNull,
@@ -54,13 +63,17 @@ function rowConverter({ columns, inferred, schema }: IngestSpec): AddRow {
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);
   let isFirst = true;
-  return (input, values) => {
+  function recordOf(input: unknown): Record<string, unknown> {
     const isList = !inferred && schema === undefined && Array.isArray(input);
     if (isList && input.length !== columns.length) throw invalid(`a row must have ${columns.length} values`, input);
     const row = isList
       ? Object.fromEntries(columns.map(({ name }, index) => [name, input[index]]))
       : storedRow(schema, input, invalidRow);
     if (!isRecord(row)) throw invalid("a row of a DataFrame must be an object", row);
+    return row;
+  }
+  return (input, values) => {
+    const row = arePlain ? (input as Record<string, unknown>) : recordOf(input);
     if (isFirst) warnOfOtherCase(columns, row);
     isFirst = false;
     const extra = findUnknown?.(row);

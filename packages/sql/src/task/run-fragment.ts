@@ -45,7 +45,10 @@ export interface InputSpec {
   readonly name: string;
   /** A query with the input's columns and no rows. */
   readonly empty: string;
-  readonly reader: { readonly kind: "pieces"; readonly select: string } | VectorReader | ({ readonly kind: "files" } & FileScanSpec);
+  readonly reader:
+    | { readonly kind: "pieces"; readonly select: string }
+    | VectorReader
+    | ({ readonly kind: "files" } & FileScanSpec);
   readonly keyFilters?: readonly KeyFilter[] | undefined;
 }
 
@@ -203,7 +206,10 @@ async function append(
   { columns }: VectorReader,
   batches: AsyncIterable<Batch<Values[]>>,
 ): Promise<string> {
-  using table = await VectorTable.create(connection, columns.map(({ type }) => transferType(type)));
+  using table = await VectorTable.create(
+    connection,
+    columns.map(({ type }) => transferType(type)),
+  );
   for await (const batch of batches) {
     for (const vectors of batch.rows()) table.append(columns.map(({ index }) => vectors[index]!));
   }

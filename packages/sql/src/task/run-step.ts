@@ -6,7 +6,7 @@ import { quoteName, withTables } from "../base/sql-text.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
 import { type Field, transferType } from "../types/sql-type.js";
 import { stateCodec, stateType } from "../types/state-values.js";
-import { type Batches, INGESTED, type IngestSpec, ingestRows, inVectors } from "./ingest-rows.js";
+import { type Batches, batchVectors, INGESTED, type IngestSpec, ingestRows } from "./ingest-rows.js";
 import { KernelConnection, newScratchDirectory } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
@@ -137,7 +137,7 @@ async function ingestInput(connection: KernelConnection, input: StepSpec["input"
 
 function stateVectors(fields: readonly Field[], batches: Batches) {
   const codecs = fields.map(({ type }) => stateCodec(type));
-  return inVectors(batches, codecs.length, (row, columns) => {
+  return batchVectors(batches, codecs.length, (row, columns) => {
     for (let at = 0; at < codecs.length; at++) columns[at]!.push(codecs[at]!.write((row as unknown[])[at]));
   });
 }
