@@ -11,8 +11,8 @@ function release(value: object): object {
 
 it("gives an unchanged table to a later action that captures the same bytes", () => {
   const first = release(copyIn(new ReusedTables(), 1));
+  expect(release(copyIn(new ReusedTables(), 1, 7))).toBe(first);
   expect(copyIn(new ReusedTables(), 2)).toEqual({ fill: 2 });
-  expect(copyIn(new ReusedTables(), 1, 7)).toBe(first);
 });
 
 it("decodes a table again while its copy is in use or changed", () => {

@@ -4,8 +4,8 @@
  * captures the same bytes, also in a later action.
  */
 
-import { crc32 } from "node:zlib";
 import { BoundedMap } from "../lib/bounded-map.js";
+import { compareBytes } from "../lib/keys/ordering.js";
 import { type DataChange, DataSnapshot } from "./data-snapshot.js";
 
 /** A smaller table is as quick to decode as to look up. */
@@ -14,7 +14,7 @@ const TABLE_BYTES_MIN = 16 << 10;
 const TABLES_MAX = 64;
 
 /** A table that no envelope holds any longer lasts until the next full collection, so it takes no memory from other jobs. */
-const checksumToTable = new BoundedMap<number, WeakRef<ReusedTable>>(TABLES_MAX);
+const sizeToTable = new BoundedMap<number, WeakRef<ReusedTable>>(TABLES_MAX);
 const valueToTable = new WeakMap<object, ReusedTable>();
 
 /** One copy of plain data, which has no functions and no instances of classes. */
@@ -68,10 +68,9 @@ export class ReusedTables {
 }
 
 function freeTableOf(bytes: Uint8Array, decode: () => object): ReusedTable {
-  const checksum = crc32(bytes);
-  const known = checksumToTable.get(checksum)?.deref();
-  if (known?.isFree === true && Buffer.compare(known.bytes, bytes) === 0) return known;
+  const known = sizeToTable.get(bytes.length)?.deref();
+  if (known?.isFree === true && compareBytes(known.bytes, bytes) === 0) return known;
   const table = new ReusedTable(decode(), bytes);
-  checksumToTable.set(checksum, new WeakRef(table));
+  sizeToTable.set(bytes.length, new WeakRef(table));
   return table;
 }

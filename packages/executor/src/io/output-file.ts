@@ -3,7 +3,18 @@
  * and renames it. Files still open when the task ends are deleted.
  */
 
-import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  constants,
+  fchmodSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readSync,
+  renameSync,
+  rmSync,
+  writeSync,
+} from "node:fs";
 import { gzipSync, crc32 as zlibCrc32 } from "node:zlib";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
@@ -15,6 +26,7 @@ const crc32 = zlibCrc32 as (bytes: Uint8Array, start?: number) => number;
 /** Uncompressed bytes per gzip member. Readers concatenate the members, and larger ones barely compress better. */
 const GZIP_MEMBER_BYTES = 1 << 20;
 const FILE_MODE = 0o644;
+const READ_BYTES = 1 << 20;
 
 /** Where the bytes of an output file go, after compression. */
 export interface OutputDestination {
@@ -46,6 +58,15 @@ export class AttemptOutput implements OutputFile {
     if (this.#pendingBytes >= GZIP_MEMBER_BYTES) this.#writeMember();
   }
 
+  adopt(path: string): void {
+    const destination = this.#destination;
+    assert(
+      destination instanceof LocalDestination && !this.#gzip && this.#bytes === 0,
+      "the output is empty and local",
+    );
+    for (const bytes of destination.adopt(path)) this.#count(bytes);
+  }
+
   close(): { readonly bytes: number; readonly crc32: number } {
     assert(this.#state === "open", "the output is open");
     // An empty gzip file still needs one member.
@@ -74,6 +95,10 @@ export class AttemptOutput implements OutputFile {
 
   #append(bytes: Uint8Array): void {
     this.#destination.write(bytes);
+    this.#count(bytes);
+  }
+
+  #count(bytes: Uint8Array): void {
     this.#bytes += bytes.byteLength;
     this.#crc32 = crc32(bytes, this.#crc32);
   }
@@ -81,7 +106,7 @@ export class AttemptOutput implements OutputFile {
 
 export class LocalDestination implements OutputDestination {
   readonly path: string;
-  readonly #descriptor: number;
+  #descriptor: number;
   readonly #isDurable: boolean;
   #isOpen = true;
 
@@ -102,6 +127,21 @@ export class LocalDestination implements OutputDestination {
     }
   }
 
+  /** Replaces the file with another one, which gets its permissions. Yields the new contents, in one reused buffer. */
+  *adopt(path: string): Generator<Uint8Array> {
+    outputStep(this.path, () => {
+      const { mode } = fstatSync(this.#descriptor);
+      const adopted = openSync(path, "r+");
+      closeSync(this.#descriptor);
+      this.#descriptor = adopted;
+      if (fstatSync(adopted).mode !== mode) fchmodSync(adopted, mode);
+      renameSync(path, this.path);
+    });
+    const buffer = new Uint8Array(READ_BYTES);
+    const read = () => outputStep(this.path, () => readSync(this.#descriptor, buffer));
+    for (let length = read(); length > 0; length = read()) yield buffer.subarray(0, length);
+  }
+
   close(): void {
     if (this.#isDurable) outputStep(this.path, () => fsyncSync(this.#descriptor));
     this.#isOpen = false;
@@ -116,7 +156,7 @@ export class LocalDestination implements OutputDestination {
   }
 }
 
-function outputStep<T>(path: string, step: () => T): T {
+export function outputStep<T>(path: string, step: () => T): T {
   try {
     return step();
   } catch (cause) {

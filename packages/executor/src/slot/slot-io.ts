@@ -26,7 +26,7 @@ import { TaskCalls } from "../calls/task-calls.js";
 import { CloudDestination } from "../io/cloud-output.js";
 import { DriverDestination, seesInput } from "../io/driver-files.js";
 import { TaskMapOutput } from "../io/map-output-file.js";
-import { AttemptOutput, LocalDestination, type OutputDestination } from "../io/output-file.js";
+import { AttemptOutput, LocalDestination, type OutputDestination, outputStep } from "../io/output-file.js";
 import { readBlockFile } from "../io/read-block-file.js";
 import { readBzip2File } from "../io/read-bzip2.js";
 import { readPlainFile } from "../io/read-file.js";
@@ -190,6 +190,14 @@ export class SlotIo implements TaskIo {
       ? new CloudDestination(this.#channel, { directory, file, name: nameInTarget }, this.scratchDirectory("task"))
       : this.#localDestination(directory, file);
     return this.#owned(new AttemptOutput(destination, codec));
+  }
+
+  outputWorkDirectory(directory: string): string | undefined {
+    if (isCloudUrl(directory) || !existsSync(directory)) return undefined;
+    const path = join(directory, attemptOutputName("work", this.taskId));
+    outputStep(path, () => mkdirSync(path));
+    this.#owned({ dispose: () => removeDirectorySync(path) });
+    return path;
   }
 
   readObject(directory: DirectoryHandle, name: string): Uint8Array | undefined {

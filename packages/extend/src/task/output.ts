@@ -1,5 +1,6 @@
 /** The task side of `saveFiles`. */
 
+import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { attemptOutputName, committedName } from "@volley/engine/runtime/files/output-name.js";
 import { type Batch, readBatchesAsync } from "@volley/engine/runtime/partitions/batch-functions.js";
@@ -24,6 +25,8 @@ export interface OutputWriter {
   readonly name: string;
   /** Appends bytes, which the caller may reuse afterwards. `rows` is added to the row count in `_SUCCESS`. */
   write(bytes: Uint8Array, rows?: number): void;
+  /** @internal Takes over a finished file of `workDirectory` without copying it, instead of any `write`. */
+  adopt(path: string, rows: number): void;
   /** Flushes and closes the file. Files that are still open when the task's function returns are closed then. */
   close(): void;
 }
@@ -39,6 +42,8 @@ export interface TaskOutput {
    * @throws INVALID_ARGUMENT for an invalid extension, or a directory that is not inside the target
    */
   create(options?: OutputFileOptions): OutputWriter;
+  /** @internal Creates a directory for a native library to write to. Returns undefined if the target is not on this host. */
+  workDirectory(): string | undefined;
 }
 
 /** The function that writes one partition. */
@@ -83,6 +88,10 @@ class AttemptFiles implements TaskOutput {
     this.partition = io.partition;
     this.#io = io;
     this.#jobDirectory = jobDirectory;
+  }
+
+  workDirectory(): string | undefined {
+    return this.#io.outputWorkDirectory?.(this.#jobDirectory);
   }
 
   create({ directory = "", extension = "", compression }: OutputFileOptions = {}): OutputWriter {
@@ -134,6 +143,12 @@ class FileWriter implements OutputWriter {
     // A plain view, because the gzip writer retains `bytes.slice()`, which would not copy a Buffer.
     this.#file.write(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength));
     this.#rows += rows;
+  }
+
+  adopt(path: string, rows: number): void {
+    assert(this.#file.adopt !== undefined, "a host with a work directory adopts files");
+    this.#file.adopt(path);
+    this.#rows = rows;
   }
 
   close(): void {

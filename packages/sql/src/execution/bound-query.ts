@@ -19,8 +19,9 @@ import { describePlan, explainPlan } from "../planner/explain.js";
 import { type Relation, taskCount } from "../planner/physical.js";
 import { measuredTable } from "../sources/pieces-table.js";
 import type { Action, Table } from "../sources/table.js";
-import { type FileSettings, type Output, type OutputPiece, savePieces } from "../task/outputs.js";
+import type { FileSettings, Output, WrittenFile } from "../task/outputs.js";
 import { keepInPartition, type Piece } from "../task/pieces.js";
+import { saveWrittenFiles } from "../task/save-files.js";
 import { withScalars } from "../types/changed-values.js";
 import { encode } from "../types/exchange-encoding.js";
 import { type Field, type SqlType, scalarType, type TableColumn, toTransfer } from "../types/sql-type.js";
@@ -213,8 +214,8 @@ export class BoundQuery {
       output,
       savedColumns(this.columns, settings, table, action),
       table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
-      (rdd: RDD<OutputPiece>) =>
-        saveFiles(rdd, directory, savePieces.bind(undefined, settings, savedKeys(this.columns, table)), options),
+      (rdd: RDD<WrittenFile>) =>
+        saveFiles(rdd, directory, saveWrittenFiles.bind(undefined, settings, savedKeys(this.columns, table)), options),
     );
     return { rows, files, bytes };
   }

@@ -42,8 +42,8 @@ export function runningTask(): TaskContext {
 }
 
 /** Creates a directory that is removed when the task ends. */
-export function newScratchDirectory(): string {
-  return mkdtempSync(join(runningTask().scratchDirectory(), "sql-"));
+export function newScratchDirectory(parent = runningTask().scratchDirectory()): string {
+  return mkdtempSync(join(parent, "sql-"));
 }
 
 /** Returns DuckDB's memory limit in the running slot. It never changes, so a retry spills at the same points. */

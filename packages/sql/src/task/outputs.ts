@@ -3,26 +3,17 @@
 import { existsSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { DuckDBDataChunk, DuckDBValue } from "@duckdb/node-api";
-import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
-import {
-  checkPartitionValue,
-  csvRecords,
-  csvStart,
-  type DeltaFileLayout,
-  type PartitionKey,
-  type SaveSettings,
-} from "volley/formats";
-import { CsvQuotes } from "volley/internal";
+import type { DeltaFileLayout, SaveSettings } from "volley/formats";
 import { quoteName, quoteString } from "../base/sql-text.js";
 import type { ShuffledRows } from "../planner/physical.js";
 import type { Field } from "../types/sql-type.js";
 import { stateCodec } from "../types/state-values.js";
 import { toJs } from "../types/to-js.js";
-import { CsvScanner, NO_QUOTING } from "./csv-scanner.js";
 import { type DeltaPiece, deltaCopyOptions } from "./delta-output.js";
 import { statisticsOfFiles } from "./delta-statistics.js";
 import { type KernelConnection, newScratchDirectory, runningTask, slotMemory } from "./kernel.js";
-import { cutIntoPieces, type Piece, readChunks } from "./pieces.js";
+import { cutIntoPieces } from "./pieces.js";
+import { directoryOfSave } from "./save-files.js";
 
 /** The column of a shuffled query that holds the reduce partition. */
 export const PARTITION_COLUMN = "_partition";
@@ -50,7 +41,7 @@ export type Output =
   | { readonly kind: "state"; readonly columns: readonly Field[] }
   /** Yields the pieces of the data files of a Delta table. */
   | { readonly kind: "delta"; readonly layout: DeltaFileLayout; readonly partitionBy: readonly string[] }
-  /** Yields the pieces of the files to save. */
+  /** Yields each `WrittenFile` to `saveWrittenFiles`, which must run in the same task. */
   | {
       readonly kind: "files";
       readonly singleFile?: boolean;
@@ -58,19 +49,13 @@ export type Output =
       readonly partitionBy: readonly string[];
     };
 
-export interface OutputPiece extends Piece {
-  readonly directory: string;
-}
+type CopiedOutput = Exclude<Output, { kind: "rows" | "state" }>;
 
-export interface SavedKey extends PartitionKey {
-  /** Whether the query's column has a text type. */
-  readonly isText: boolean;
-}
-
-interface WrittenFile {
+export interface WrittenFile {
   readonly path: string;
   /** The `key=value` directories that contain the file. */
   readonly directory: string;
+  /** For CSV and JSON, DuckDB reports only the total, which the first file then has. */
   readonly rows: number;
   /** What DuckDB reports of the columns of a Parquet file. */
   readonly statistics?: DuckDBValue | undefined;
@@ -113,21 +98,7 @@ export async function runQuery(
     await onFinished(Number(count![0]));
     return readResult(connection, output.kind === "rows" ? objectReader(output) : stateReader(output.columns));
   }
-  const files =
-    output.kind === "files"
-      ? await copyToFiles(
-          connection,
-          sql,
-          output.settings.format,
-          output.partitionBy,
-          copyOptions(output.settings),
-          output.settings,
-        )
-      : output.kind === "delta"
-        ? await copyToFiles(connection, sql, "parquet", output.partitionBy, deltaCopyOptions(output.layout))
-        : output.kind === "cache"
-          ? await copyToFiles(connection, sql, "parquet")
-          : await copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
+  const files = await copyResult(connection, sql, output);
   const rows = files.reduce((sum, file) => sum + file.rows, 0);
   const isShuffle = output.kind === "exchange" && output.target === "column";
   await onFinished(rows, isShuffle ? { rows, ...shuffledRows(files, output.count, partition) } : undefined);
@@ -135,10 +106,27 @@ export async function runQuery(
     output.kind === "delta" ? await statisticsOfFiles(output.layout, files, connection) : undefined;
   // Closing frees the kernel's memory for the operator that receives the pieces.
   connection.close();
-  return piecesOf(files, output, partition, pathToStatistics);
+  if (output.kind !== "files") return piecesOf(files, output, partition, pathToStatistics);
+  // Saved output keeps one file even without rows, so that it can be read back.
+  return rows > 0 || partition === 0 ? files.map(({ path, directory, rows }) => ({ path, directory, rows })) : [];
 }
 
-/** Text is compressed when it is saved, because its rows are counted first. */
+function copyResult(connection: KernelConnection, sql: string, output: CopiedOutput): Promise<WrittenFile[]> {
+  switch (output.kind) {
+    case "files": {
+      const { settings, partitionBy } = output;
+      return copyToFiles(connection, sql, settings.format, partitionBy, copyOptions(settings), directoryOfSave());
+    }
+    case "delta":
+      return copyToFiles(connection, sql, "parquet", output.partitionBy, deltaCopyOptions(output.layout));
+    case "cache":
+      return copyToFiles(connection, sql, "parquet");
+    case "exchange":
+      return copyToFiles(connection, sql, "exchange", output.target === "column" ? [PARTITION_COLUMN] : []);
+  }
+}
+
+/** Text is compressed when it is saved, because its header may be replaced first. */
 function copyOptions({ format, compression = "snappy", header, sep, nullValue }: FileSettings): string {
   if (format === "parquet") return `, COMPRESSION ${compression === "none" ? "uncompressed" : compression}`;
   return format === "csv" ? `, HEADER ${header}, DELIMITER ${quoteString(sep)}, NULLSTR ${quoteString(nullValue)}` : "";
@@ -150,9 +138,9 @@ export async function copyToFiles(
   format: keyof typeof COPY_OPTIONS,
   partitionBy: readonly string[] = [],
   options = "",
-  dialect = { sep: ",", header: true },
+  directory = newScratchDirectory(),
 ): Promise<WrittenFile[]> {
-  const target = join(newScratchDirectory(), "output");
+  const target = join(directory, "output");
   // Even in quotes, DuckDB takes the name * for all columns.
   const keys = partitionBy.map((name) => (name === "*" ? STAR_KEY : quoteName(name)));
   const query = keys.includes(STAR_KEY) ? `SELECT * RENAME ("*" AS ${STAR_KEY}) FROM (${sql})` : sql;
@@ -162,9 +150,10 @@ export async function copyToFiles(
   const copy = `COPY (${query}) TO ${quoteString(target)} (${COPY_OPTIONS[format]}${partitioning}${naming}${options}`;
   let written: Omit<WrittenFile, "directory">[];
   if (format === "csv" || format === "json") {
-    // DuckDB reports the rows of each file only for Parquet.
-    const [[, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [[bigint, string[]]];
-    written = paths.map((path) => ({ path, rows: countRows(storedPath(path), format, dialect) }));
+    const [[total, paths]] = (await (await connection.run(`${copy}, RETURN_FILES)`)).getRowsJS()) as [
+      [bigint, string[]],
+    ];
+    written = paths.map((path, index) => ({ path, rows: index === 0 ? Number(total) : 0 }));
   } else {
     const groupBytes = Math.ceil(slotMemory() * ROW_GROUP_MEMORY_FRACTION);
     const rows = await (await connection.run(`${copy}, ROW_GROUP_SIZE_BYTES ${groupBytes}, RETURN_STATS)`)).getRows();
@@ -182,12 +171,6 @@ export async function copyToFiles(
 /** Windows drops the final dots of a directory's name when DuckDB creates it, but not when Node opens it. */
 function storedPath(path: string): string {
   return process.platform !== "win32" || existsSync(path) ? path : path.replace(/(=[^\\/]*?)\.+(?=[\\/])/g, "$1");
-}
-
-function countRows(path: string, format: "csv" | "json", dialect: Pick<FileSettings, "sep" | "header">): number {
-  const scanner = new CsvScanner(format === "csv" ? { sep: dialect.sep, quote: '"', escape: '"' } : NO_QUOTING);
-  for (const chunk of readChunks(path)) scanner.push(chunk);
-  return format === "csv" && dialect.header ? scanner.records - 1 : scanner.records;
 }
 
 /** The choice for spread rows depends on nothing that could differ when the task runs again. */
@@ -209,13 +192,12 @@ function shuffledRows(files: readonly WrittenFile[], count: number, mapPartition
 
 function* piecesOf(
   files: readonly WrittenFile[],
-  output: Output,
+  output: Exclude<CopiedOutput, { kind: "files" }>,
   partition: number,
   pathToStatistics: ReadonlyMap<string, DeltaPiece["statistics"]> | undefined,
 ): Generator<unknown> {
   for (const { path, directory, rows } of files) {
-    // Saved output keeps one file even without rows, so that it can be read back.
-    if (rows === 0 && !(output.kind === "files" && partition === 0)) continue;
+    if (rows === 0) continue;
     for (const piece of cutIntoPieces(path, rows)) {
       if (output.kind === "delta")
         yield {
@@ -223,7 +205,7 @@ function* piecesOf(
           directory,
           statistics: piece.first ? pathToStatistics!.get(path)! : [],
         } satisfies DeltaPiece;
-      else if (output.kind !== "exchange") yield output.kind === "files" ? { ...piece, directory } : piece;
+      else if (output.kind === "cache") yield piece;
       else if (output.target === "column") yield [reducePartition(directory, output.count, partition), piece];
       else yield [output.target === "own" ? partition : 0, piece];
     }
@@ -271,55 +253,4 @@ function stateReader(columns: readonly Field[]): ChunkReader {
     const valuesAt = (position: number) => vectors.map(({ read, vector }) => read(vector.getItem(position)));
     return chunk.getColumnValues(0).map((time, position) => [time, valuesAt(position)]);
   };
-}
-
-/** Copies the files of a task into the output of a save. */
-export async function savePieces(
-  settings: FileSettings,
-  keys: readonly SavedKey[],
-  batches: AsyncIterable<Batch<OutputPiece>>,
-  output: TaskOutput,
-): Promise<void> {
-  const { format, compression } = settings;
-  const isGzipped = format !== "parquet" && compression === "gzip";
-  let file: OutputWriter | undefined;
-  for await (const batch of batches) {
-    for (const { first, directory, bytes, rows } of batch.rows()) {
-      if (first) {
-        file?.close();
-        checkDirectory(directory, keys);
-        file = output.create({
-          directory: portableDirectory(directory),
-          extension: `.${format}`,
-          compression: isGzipped ? "gzip" : undefined,
-        });
-      }
-      file?.write(first && format === "csv" ? withOwnStart(bytes, settings) : bytes, rows);
-    }
-  }
-}
-
-/** Replaces DuckDB's header by the one that the writer of RDDs writes, which quotes more names. */
-function withOwnStart(bytes: Uint8Array, settings: FileSettings): Uint8Array {
-  const quoting = { sep: settings.sep, quote: '"', escape: '"' };
-  const end = settings.header ? new CsvQuotes(quoting).readLine(bytes, 0) : 0;
-  if (end < 0) return bytes;
-  const [header] = csvRecords(Buffer.from(bytes.subarray(0, end)).toString(), quoting);
-  const start = Buffer.from(csvStart(header?.fields ?? [], settings));
-  return start.equals(bytes.subarray(0, end)) ? bytes : Buffer.concat([start, bytes.subarray(end)]);
-}
-
-function checkDirectory(directory: string, keys: readonly SavedKey[]): void {
-  const names = directory.split("/");
-  for (const [index, key] of keys.entries()) {
-    const value = names[index]?.split("=")[1] ?? "";
-    if (value !== "__HIVE_DEFAULT_PARTITION__") checkPartitionValue(key, decodeURIComponent(value), key.isText);
-  }
-}
-
-/** DuckDB writes the empty string as `key=`, which Spark cannot read, and never escapes a final dot. */
-function portableDirectory(directory: string): string {
-  return directory
-    .replace(/=(?=\/|$)/g, () => partitionDirectory([["", ""]]))
-    .replace(/\.(?=\/|$)/g, () => partitionDirectory([["", "."]]).slice(1));
 }

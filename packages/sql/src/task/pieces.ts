@@ -15,11 +15,11 @@ export interface Piece {
 }
 
 /** Yields the contents of a local file, in buffers of their own. An empty file has one empty chunk. */
-export function* readChunks(path: string, chunkBytes = PIECE_BYTES): Generator<Uint8Array> {
+export function* readChunks(path: string, chunkBytes = PIECE_BYTES, start = 0): Generator<Uint8Array> {
   const { size } = statSync(path);
   const descriptor = openSync(path, "r");
   try {
-    let offset = 0;
+    let offset = start;
     do {
       const buffer = new Uint8Array(Math.min(chunkBytes, size - offset));
       const length = readSync(descriptor, buffer, 0, buffer.length, offset);

@@ -1,6 +1,6 @@
 /** Prepares a part of a CSV file for DuckDB, which reads an ordinary file in place, and otherwise a clean copy. */
 
-import { truncateSync, writeFileSync } from "node:fs";
+import { statSync, truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { readFileRange } from "volley/extend";
 import {
@@ -45,19 +45,14 @@ export async function stageCsv(
     if (scanner.push(chunk).longestRecord > RECORD_BYTES_MAX) throw new RecordTooLong();
   };
   const isInPlace = staging.isInPlace && isClean(layout, staging, opened, description);
-  const isParallel = isInPlace && staging.triesParallelCsv && !endsWithLongLine(staging);
   // The first part of a file that has grown does not have its header.
   const isStart = file.part.start === 0;
   const startOffset = isStart ? description.start : Math.max(file.part.start, description.dataStart);
+  // The parallel reader needs only the first record to be scanned.
+  const mayBeParallel =
+    staging.triesParallelCsv && (isInPlace || (staging.rowLimit === undefined && layout.badRecords === undefined));
   let isComplete = true;
-  if (isInPlace) {
-    let skipped = opened.text.start;
-    for (const chunk of readChunks(file.localPath, SCAN_BYTES)) {
-      scan(chunk.subarray(skipped));
-      skipped = 0;
-      if (scanner.records > 0 && isParallel) break;
-    }
-  } else {
+  if (!isInPlace) {
     const { start, length, file: stored } = file.part;
     const isWhole = start + length === stored.size || opened.text.isTranscoded;
     const end = isWhole ? Number.POSITIVE_INFINITY : Math.max(start + length, isStart ? description.dataStart : 0);
@@ -65,11 +60,20 @@ export async function stageCsv(
     const chunks = firstBytes(withoutFooter(opened.readFrom(startOffset), description.footer), end - startOffset);
     file.localPath = staging.scratchPath("csv");
     writeChunks(file.localPath, chunks, (chunk) => {
-      scan(chunk);
+      if (!mayBeParallel) scan(chunk);
       isComplete = scanner.lastRecordEnd < maxBytes;
       return isComplete;
     });
     if (!isComplete) truncateSync(file.localPath, scanner.lastRecordEnd);
+  }
+  const isParallel = mayBeParallel && !endsWithLongLine(file.localPath);
+  if (isInPlace || mayBeParallel) {
+    let skipped = isInPlace ? opened.text.start : 0;
+    for (const chunk of readChunks(file.localPath, SCAN_BYTES)) {
+      scan(chunk.subarray(skipped));
+      skipped = 0;
+      if (scanner.records > 0 && isParallel) break;
+    }
   }
   const inFile = await columnsOfFile(layout, description, staging);
   const optionsOf = (lineEnd: CsvScanner["lineEnd"], parallel: boolean) =>
@@ -123,10 +127,10 @@ function isClean(
 }
 
 /** DuckDB's parallel reader silently drops a last record that is longer than its buffer. */
-function endsWithLongLine({ file: { part } }: Staging): boolean {
-  const { file } = part;
-  if (file.size <= USUAL_RECORD_BYTES_MAX) return false;
-  const tail = Buffer.from(readFileRange(file, file.size - TAIL_BYTES, TAIL_BYTES));
+function endsWithLongLine(path: string): boolean {
+  const { size } = statSync(path);
+  if (size <= USUAL_RECORD_BYTES_MAX) return false;
+  const tail = Buffer.concat([...readChunks(path, TAIL_BYTES, size - TAIL_BYTES)]);
   return !/[\r\n]/.test(tail.toString("latin1").trimEnd());
 }
 

@@ -15,21 +15,28 @@ export function declaredText(sql: string, { name, type, declared }: Field, isJso
   return mapScalars(sql, type, declared, (value, scalar, kind) => {
     if (kind?.kind === "decimal" && scalar.id === "DECIMAL") return `CAST(${value} AS VARCHAR)`;
     if (scalar.id === "BLOB") return `to_base64(${value})`;
-    // JavaScript's numbers are DOUBLEs, so an id of 7 would otherwise be written as 7.0.
-    const number = `regexp_replace(CAST(${value} AS VARCHAR), '[.]0$', '')`;
-    // DuckDB would write "nan" and "inf", which the readers take for text.
-    const word = `CASE WHEN isnan(${value}) THEN 'NaN' WHEN ${value} > 0 THEN 'Infinity' ELSE '-Infinity' END`;
-    if (!isJson && isFloat(scalar))
-      return `CASE WHEN NOT isfinite(${value}) THEN ${word} WHEN ${value} = trunc(${value}) THEN ${number} ELSE CAST(${value} AS VARCHAR) END`;
+    if (isFloat(scalar)) return floatText(value, scalar, isJson);
     if (!isJson) return value;
     if (scalar.id === "TIMESTAMP_TZ") return isoInstant(value);
-    if (isFloat(scalar))
-      return `CASE WHEN NOT isfinite(${value}) THEN to_json(${word}) WHEN ${value} = trunc(${value}) THEN CAST(${number} AS JSON) ELSE to_json(${value}) END`;
     if (scalar.sql !== "JSON" && !["VARIANT", "UNION", "TUPLE"].includes(scalar.id)) return value;
     const hasWord = String.raw`regexp_matches(CAST(to_json(${value}) AS VARCHAR), '(?i)^("([^"\\]|\\.)*"|[^"])*(nan|inf)')`;
     const problem = `${INVALID_DATA_MARK}column "${name}" has NaN or an infinity inside a ${scalar.sql} value, which JSON lacks. Replace it with null`;
     return `CASE WHEN ${hasWord} THEN error(${quoteString(problem)}) ELSE ${value} END`;
   });
+}
+
+function floatText(value: string, { id }: SqlType, isJson: boolean): string {
+  const written = (sql: string) => (isJson ? `to_json(${sql})` : `CAST(${sql} AS VARCHAR)`);
+  // DuckDB would write "nan" and "inf", which the readers take for text.
+  const word = `CASE WHEN isnan(${value}) THEN 'NaN' WHEN ${value} > 0 THEN 'Infinity' ELSE '-Infinity' END`;
+  // JavaScript's numbers are DOUBLEs, so an id of 7 would otherwise be written as 7.0.
+  const isWhole = `${value} = trunc(${value})`;
+  const digits = `regexp_replace(CAST(${value} AS VARCHAR), '[.]0$', '')`;
+  // A cast is faster than that pattern. It gives the same digits, except for -0 and for numbers that the type rounds.
+  const isExact = `abs(${value}) < ${id === "FLOAT" ? 2 ** 24 : 2 ** 53} AND (${value} <> 0 OR NOT signbit(${value}))`;
+  return `CASE WHEN ${isWhole} AND ${isExact} THEN ${written(`CAST(${value} AS BIGINT)`)}
+    WHEN NOT isfinite(${value}) THEN ${written(word)} WHEN ${isWhole} THEN ${isJson ? `CAST(${digits} AS JSON)` : digits}
+    ELSE ${written(value)} END`;
 }
 
 /** JSON readers recognize an instant in the form of `Date.toJSON`, but not in DuckDB's own. Microseconds are kept. */

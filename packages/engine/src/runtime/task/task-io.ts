@@ -45,6 +45,8 @@ export interface FileSplit {
 /** One output file of a task, under a name that no other attempt shares; the driver renames it when it accepts the attempt. */
 export interface OutputFile {
   write(bytes: Uint8Array): void;
+  /** Renames a finished file of `outputWorkDirectory` to this one, which must be empty and uncompressed. */
+  adopt?(path: string): void;
   /** Flushes to the disk (fsync) and closes. Returns the file's size in bytes and its crc32. */
   close(): { readonly bytes: number; readonly crc32: number };
   /** Closes and removes the file. */
@@ -131,6 +133,8 @@ interface TaskFiles {
    * will be committed under another name than `name`.
    */
   createOutput(directory: string, name: string, codec?: "gzip", nameInTarget?: string): OutputFile;
+  /** Creates a directory in that of a save, which is removed when the task ends. Returns undefined if the save is not to this host. */
+  outputWorkDirectory?(directory: string): string | undefined;
   /** Returns undefined if the object does not exist. */
   readObject?(directory: DirectoryHandle, name: string): Uint8Array | undefined;
   /** Creates or replaces an object, atomically and durably. */
