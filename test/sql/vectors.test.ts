@@ -73,3 +73,11 @@ it.each([
   const frame = session.createDataFrame([{ m: new Map(keys.map((each) => [each, 1])) }], { m: `map(${key}, int)` });
   expect((await errorOf(frame.collect())).code).toBe("INVALID_DATA");
 });
+
+it("parses the text of a type before the query, also if that does not read it", async () => {
+  const times = (at) => session.createDataFrame([{ id: 1, at }], { id: "int", at: "time" });
+  expect(await session.sql`select id from ${times("10:00")} where "at" = time '10:00:00'`.collect()).toEqual([
+    { id: 1 },
+  ]);
+  expect((await errorOf(times("noon").select("id").collect())).message).toContain("noon");
+});

@@ -140,10 +140,8 @@ export function vectorsInput(
   columns: readonly StoredColumn[],
   bindings: readonly ColumnBinding[],
 ): TaskInput {
-  // A table needs a column to have rows.
-  const read = bindings.length === 0 ? [{ name: "unread", index: 0 }] : bindings;
-  const typed = read.map(({ name, index }) => ({ name, index, type: columns[index]!.type }));
-  return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "vectors", columns: typed } };
+  const types = columns.map(({ type }) => type);
+  return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "vectors", types, bindings } };
 }
 
 /** Returns the select list that decodes Parquet pieces, and a query for when there are none. By default, it reads all columns. */

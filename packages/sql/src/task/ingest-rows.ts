@@ -1,14 +1,19 @@
-/** Converts a partition of JavaScript objects to the columns of a `VectorTable`. */
+/** Converts a partition of JavaScript objects to vectors, and appends those to a table for the query of the same task. */
 
 import type { DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import type { Batch } from "volley/extend";
 import { showValue, warnOnce } from "volley/internal";
 import { fieldOf, isRecord, storedRow, type ZodSchema } from "volley/schema";
+import { executionError } from "../base/duckdb.js";
+import { selectList } from "../base/sql-text.js";
+import type { ColumnBinding } from "../logical/nodes.js";
+import { decode, encode } from "../types/exchange-encoding.js";
 import { fromJs } from "../types/from-js.js";
-import { structType, type TableColumn } from "../types/sql-type.js";
+import { type SqlType, structType, type TableColumn, transferType } from "../types/sql-type.js";
+import type { KernelConnection } from "./kernel.js";
 import { unknownFieldFinder } from "./unknown-fields.js";
-import { type Values, VECTOR_ROWS } from "./vector-table.js";
+import { createVectorTable, type Values, VECTOR_ROWS } from "./vector-table.js";
 
 export const INGESTED = "ingested";
 
@@ -51,6 +56,48 @@ function* inVectors(rows: Iterable<unknown>, width: number, add: AddRow): Genera
     columns = empty();
   }
   if (columns[0]!.length > 0) yield columns;
+}
+
+/** How a task reads the vectors of `ingestRows`. */
+export interface VectorReader {
+  readonly kind: "vectors";
+  readonly types: readonly SqlType[];
+  readonly bindings: readonly ColumnBinding[];
+}
+
+/** Returns the query of the bound columns. Text that is no value of its type fails here, whatever the query reads. */
+export async function appendVectors(
+  connection: KernelConnection,
+  { types, bindings }: VectorReader,
+  batches: AsyncIterable<Batch<Values[]>>,
+): Promise<string> {
+  const needsCast = (type: SqlType) => transferType(type).sql !== type.sql;
+  const bound = new Set(bindings.map(({ index }) => index));
+  // A table needs a column to have rows.
+  if (bound.size === 0) bound.add(0);
+  const columns = types.flatMap((type, index) => (bound.has(index) || needsCast(type) ? { type, index } : []));
+  async function* read() {
+    for await (const batch of batches)
+      yield* batch.rows().map((vectors) => columns.map(({ index }) => vectors[index]!));
+  }
+  const table = await createVectorTable(
+    connection,
+    columns.map(({ type }) => transferType(type)),
+    read(),
+  );
+  const isCast = types.some(needsCast);
+  if (isCast) {
+    const items = columns.map(({ type }, at) => `${encode(`CAST(c${at} AS ${type.sql})`, type)} AS c${at}`);
+    await connection
+      .run(`CREATE OR REPLACE TEMP TABLE ${table} AS SELECT ${items.join(", ")} FROM ${table}`)
+      .catch((error: unknown) => Promise.reject(executionError(error)));
+  }
+  const indexToName = new Map(columns.map(({ index }, at) => [index, `c${at}`]));
+  const items = bindings.map(({ name, index }) => {
+    const value = indexToName.get(index)!;
+    return `${isCast ? decode(value, types[index]!) : value} AS ${name}`;
+  });
+  return `SELECT ${selectList(items)} FROM ${table}`;
 }
 
 function rowConverter({ columns, inferred, schema, arePlain }: IngestSpec): AddRow {

@@ -19,7 +19,6 @@ import {
 import type { RangeTest } from "../logical/nodes.js";
 import type { KeyFilter, ShuffledRows } from "../planner/physical.js";
 import { bindParameters, type QueryParameter } from "../types/parameters.js";
-import { type SqlType, transferType } from "../types/sql-type.js";
 import { findDamagedFile } from "./damaged-files.js";
 import {
   type FileScanSpec,
@@ -30,6 +29,7 @@ import {
   type StagedFile,
   stageParts,
 } from "./file-scan.js";
+import { appendVectors, type VectorReader } from "./ingest-rows.js";
 import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
@@ -37,7 +37,7 @@ import { startProfile } from "./profile.js";
 import { firstRowPosition, resetRowPositions } from "./row-positions.js";
 import { isLongLineError, isQuotedNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
-import { type Values, VectorTable } from "./vector-table.js";
+import type { Values } from "./vector-table.js";
 
 /** One parent RDD of a fragment, whose rows are Parquet pieces, the vectors of `ingestRows`, or file splits. */
 export interface InputSpec {
@@ -50,12 +50,6 @@ export interface InputSpec {
     | VectorReader
     | ({ readonly kind: "files" } & FileScanSpec);
   readonly keyFilters?: readonly KeyFilter[] | undefined;
-}
-
-interface VectorReader {
-  readonly kind: "vectors";
-  /** The columns to read, of which there is at least one. */
-  readonly columns: readonly { readonly name: string; readonly index: number; readonly type: SqlType }[];
 }
 
 /** Marks a fragment that is the whole query, as the user wrote it. */
@@ -125,7 +119,8 @@ export async function runFragment(
   const connection = await KernelConnection.open(spec.timeZone, slots, spec.whole !== undefined);
   for (const [index, input] of spec.inputs.entries()) {
     const batches = parameters[index] as AsyncIterable<Batch<Values[]>>;
-    if (input.reader.kind === "vectors") received.appended.set(input, await append(connection, input.reader, batches));
+    if (input.reader.kind === "vectors")
+      received.appended.set(input, await appendVectors(connection, input.reader, batches));
   }
   // The inputs that have just been read say nothing about the query.
   currentScan().showShare(0);
@@ -198,23 +193,6 @@ async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Prom
     );
   }
   return { partition: spec.firstPartition + (parameters.at(-1) as number), pieces, parts, appended: new Map() };
-}
-
-/** Returns the query of the rows. */
-async function append(
-  connection: KernelConnection,
-  { columns }: VectorReader,
-  batches: AsyncIterable<Batch<Values[]>>,
-): Promise<string> {
-  using table = await VectorTable.create(
-    connection,
-    columns.map(({ type }) => transferType(type)),
-  );
-  for await (const batch of batches) {
-    for (const vectors of batch.rows()) table.append(columns.map(({ index }) => vectors[index]!));
-  }
-  const items = columns.map(({ name, type }, at) => `CAST(c${at} AS ${type.sql}) AS ${name}`);
-  return `SELECT ${items.join(", ")} FROM ${table.name}`;
 }
 
 /** Returns the query of each input. Adds the files of each scan to `scans`. */

@@ -12,7 +12,7 @@ import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { queryOfPieces, type Seeds, saltUuids, seedRandom } from "./run-fragment.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
-import { VectorTable } from "./vector-table.js";
+import { createVectorTable } from "./vector-table.js";
 
 /** The table that holds the rows at the watermark. */
 export const TIMED = "timed";
@@ -130,9 +130,8 @@ async function* continued<T>(first: IteratorResult<T>, rest: AsyncIterator<T>): 
 
 async function ingestInput(connection: KernelConnection, input: StepSpec["input"], batches: Batches): Promise<void> {
   const types = input.columns.map(({ type }) => (input.kind === "records" ? transferType(type) : stateType(type)));
-  using table = await VectorTable.create(connection, types, INGESTED);
   const vectors = input.kind === "records" ? ingestRows(input, batches) : stateVectors(input.columns, batches);
-  for await (const columns of vectors) table.append(columns);
+  await createVectorTable(connection, types, vectors, INGESTED);
 }
 
 function stateVectors(fields: readonly Field[], batches: Batches) {

@@ -4,9 +4,7 @@
  */
 
 import type {
-  DuckDBAppender,
   DuckDBBlobValue,
-  DuckDBDataChunk,
   DuckDBDateValue,
   DuckDBListValue,
   DuckDBMapValue,
@@ -30,43 +28,33 @@ type Vector = ReturnType<Bindings["data_chunk_get_vector"]>;
 
 let tableCount = 0;
 
-/** Its columns are `c0`, `c1` and so on. It ends with its connection. */
-export class VectorTable {
-  readonly name: string;
-  readonly #types: readonly SqlType[];
-  readonly #appender: DuckDBAppender;
-  readonly #chunk: DuckDBDataChunk;
-
-  private constructor(name: string, types: readonly SqlType[], appender: DuckDBAppender) {
-    this.name = name;
-    this.#types = types;
-    this.#appender = appender;
-    this.#chunk = duckdb().DuckDBDataChunk.create(types.map(nativeType));
+/**
+ * Creates a table with the columns `c0`, `c1` and so on, and returns its name. It ends with its connection.
+ *
+ * @param types at least one transfer type
+ * @param vectors the values of each column, for at most `VECTOR_ROWS` rows at a time
+ */
+export async function createVectorTable(
+  connection: KernelConnection,
+  types: readonly SqlType[],
+  vectors: AsyncIterable<readonly Values[]>,
+  name = `${GENERATED_PREFIX}rows_${tableCount++}`,
+): Promise<string> {
+  await connection.run(`CREATE TEMP TABLE ${name} (${types.map(({ sql }, index) => `c${index} ${sql}`).join(", ")})`);
+  const chunk = duckdb().DuckDBDataChunk.create(types.map(nativeType));
+  const appender = await connection.native.createAppender(name, "main", "temp");
+  try {
+    for await (const columns of vectors) {
+      chunk.rowCount = columns[0]!.length;
+      for (const [index, type] of types.entries())
+        fill(duckdbBindings().data_chunk_get_vector(chunk.chunk, index), type, columns[index]!);
+      appender.appendDataChunk(chunk);
+      chunk.reset();
+    }
+  } finally {
+    appender.closeSync();
   }
-
-  /** `types` are transfer types, and at least one. Queries see the rows once the table is disposed. */
-  static async create(
-    connection: KernelConnection,
-    types: readonly SqlType[],
-    name = `${GENERATED_PREFIX}rows_${tableCount++}`,
-  ): Promise<VectorTable> {
-    await connection.run(`CREATE TEMP TABLE ${name} (${types.map(({ sql }, index) => `c${index} ${sql}`).join(", ")})`);
-    return new VectorTable(name, types, await connection.native.createAppender(name, "main", "temp"));
-  }
-
-  /** All columns have the same number of values, at most `VECTOR_ROWS`. */
-  append(columns: readonly Values[]): void {
-    const chunk = this.#chunk;
-    chunk.rowCount = columns[0]!.length;
-    for (const [index, type] of this.#types.entries())
-      fill(duckdbBindings().data_chunk_get_vector(chunk.chunk, index), type, columns[index]!);
-    this.#appender.appendDataChunk(chunk);
-    chunk.reset();
-  }
-
-  [Symbol.dispose](): void {
-    this.#appender.closeSync();
-  }
+  return name;
 }
 
 function fill(vector: Vector, type: SqlType, values: Values): void {
