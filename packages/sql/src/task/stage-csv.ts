@@ -49,8 +49,7 @@ export async function stageCsv(
   const isStart = file.part.start === 0;
   const startOffset = isStart ? description.start : Math.max(file.part.start, description.dataStart);
   // The parallel reader needs only the first record to be scanned.
-  const mayBeParallel =
-    staging.triesParallelCsv && (isInPlace || (staging.rowLimit === undefined && layout.badRecords === undefined));
+  const mayBeParallel = mayReadInParallel(layout, staging, isInPlace);
   let isComplete = true;
   if (!isInPlace) {
     const { start, length, file: stored } = file.part;
@@ -67,13 +66,11 @@ export async function stageCsv(
     if (!isComplete) truncateSync(file.localPath, scanner.lastRecordEnd);
   }
   const isParallel = mayBeParallel && !endsWithLongLine(file.localPath);
-  if (isInPlace || mayBeParallel) {
-    let skipped = isInPlace ? opened.text.start : 0;
-    for (const chunk of readChunks(file.localPath, SCAN_BYTES)) {
-      scan(chunk.subarray(skipped));
-      skipped = 0;
-      if (scanner.records > 0 && isParallel) break;
-    }
+  const unscanned =
+    isInPlace || mayBeParallel ? readChunks(file.localPath, SCAN_BYTES, isInPlace ? opened.text.start : 0) : [];
+  for (const chunk of unscanned) {
+    scan(chunk);
+    if (scanner.records > 0 && isParallel) break;
   }
   const inFile = await columnsOfFile(layout, description, staging);
   const optionsOf = (lineEnd: CsvScanner["lineEnd"], parallel: boolean) =>
@@ -124,6 +121,10 @@ function isClean(
   const length = TAIL_BYTES + names.length;
   const tail = file.size <= length ? text.bytes.first(file.size) : readFileRange(file, file.size - length, length);
   return !tail.includes(footer.sep.charCodeAt(0), keptLength(tail, footer));
+}
+
+function mayReadInParallel({ badRecords }: CsvLayout, staging: Staging, isInPlace: boolean): boolean {
+  return staging.triesParallelCsv && (isInPlace || (staging.rowLimit === undefined && badRecords === undefined));
 }
 
 /** DuckDB's parallel reader silently drops a last record that is longer than its buffer. */
