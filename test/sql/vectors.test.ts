@@ -1,6 +1,6 @@
 /** Rows of generated types enter DuckDB as vectors, and must come back unchanged. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { SqlSession } from "volley/sql";
 import { chooseSeeds } from "../kit/seeds.ts";
