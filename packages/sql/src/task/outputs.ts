@@ -132,7 +132,7 @@ function copyOptions({ format, compression = "snappy", header, sep, nullValue }:
   return format === "csv" ? `, HEADER ${header}, DELIMITER ${quoteString(sep)}, NULLSTR ${quoteString(nullValue)}` : "";
 }
 
-export async function copyToFiles(
+async function copyToFiles(
   connection: KernelConnection,
   sql: string,
   format: keyof typeof COPY_OPTIONS,
