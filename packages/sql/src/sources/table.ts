@@ -134,7 +134,17 @@ export function piecesInput(
   return { rdd, empty, reader: { kind: "pieces", select } };
 }
 
-/** Returns the select list that decodes such pieces, and a query for when there are none. By default, it reads all columns. */
+/** Returns the input that reads the vectors of `ingestRows`. */
+export function vectorsInput(
+  rdd: RDD<unknown>,
+  columns: readonly StoredColumn[],
+  bindings: readonly ColumnBinding[],
+): TaskInput {
+  const types = columns.map(({ type }) => type);
+  return { rdd, empty: emptyQuery(columns, bindings), reader: { kind: "vectors", types, bindings } };
+}
+
+/** Returns the select list that decodes Parquet pieces, and a query for when there are none. By default, it reads all columns. */
 export function piecesSelect(
   columns: readonly StoredColumn[],
   bindings: readonly ColumnBinding[] = columns.map((_, index) => ({ name: `_${index}`, index })),
