@@ -1,6 +1,6 @@
 /** Scans read only what a query needs, and still return what DuckDB returns. */
 
-import { appendFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
@@ -223,6 +223,25 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     frame.cache();
     await measure(splitting, "select distinct v, variant_typeof(v) from v");
   });
+});
+
+it("inflates one compressed file for one query, but only its start for a limit", async () => {
+  const [path, rows] = [
+    pathOf("hashes.csv.gz"),
+    "SELECT i, md5(i::VARCHAR) || chr(10) AS hash FROM range(300000) t(i)",
+  ];
+  await duckDb.run(`COPY (${rows}) TO '${path}'`);
+  const frame = auto.read.csv(path);
+  expect(statSync(path).size).toBeGreaterThan(4 << 20);
+  expect(await frame.explain()).toMatch(/^One DuckDB query/);
+  expect(await auto.sql`SELECT sum(i) AS i, count(DISTINCT hash) AS hashes FROM ${frame}`.first()).toEqual({
+    i: 44_999_850_000,
+    hashes: 300_000,
+  });
+  // A scan of the whole file would now fail.
+  truncateSync(path, 9 << 19);
+  expect(await frame.select("i").take(2)).toEqual([{ i: 0 }, { i: 1 }]);
+  expect((await errorOf(frame.count())).message).toContain(path);
 });
 
 it("reads CSV with quoted line breaks in one query, and says why another query is distributed", async () => {

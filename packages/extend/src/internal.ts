@@ -12,8 +12,6 @@ export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler
 export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
-export { formatRows } from "@volley/engine/lib/text/format-rows.js";
-export { formatTable } from "@volley/engine/lib/text/format-table.js";
 export { escapeControls } from "@volley/engine/lib/text/terminal-text.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { isConditionError } from "@volley/engine/lib/warning-codes.js";
@@ -22,6 +20,8 @@ export { lineageOf, type RoundingReport, roundingReportsOf } from "@volley/engin
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
+export { formatRows } from "@volley/engine/runtime/text/format-rows.js";
+export { formatTable } from "@volley/engine/runtime/text/format-table.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { requestText } from "@volley/storage/http/request-text.js";

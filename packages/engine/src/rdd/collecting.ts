@@ -6,7 +6,6 @@ import { checkOptions, SIGNAL_RULE } from "../lib/arguments/check-options.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { VolleyError } from "../lib/errors.js";
 import { joinArrays } from "../lib/join-arrays.js";
-import { formatRows } from "../lib/text/format-rows.js";
 import { collect } from "../operators/actions/collect.js";
 import { count } from "../operators/actions/count.js";
 import { foreach } from "../operators/actions/foreach.js";
@@ -14,6 +13,7 @@ import { take } from "../operators/actions/take.js";
 import { inOrder } from "../operators/narrow/in-order.js";
 import { onePerPartition } from "../operators/narrow/map-partitions.js";
 import { watchedRows } from "../operators/narrow/watch-rows.js";
+import { formatRows } from "../runtime/text/format-rows.js";
 import {
   requireActionOptions,
   requireFunction,

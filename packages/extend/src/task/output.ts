@@ -26,7 +26,7 @@ export interface OutputWriter {
   /** Appends bytes, which the caller may reuse afterwards. `rows` is added to the row count in `_SUCCESS`. */
   write(bytes: Uint8Array, rows?: number): void;
   /** @internal Takes over a finished file of `workDirectory` without copying it, instead of any `write`. */
-  adopt(path: string, rows: number): void;
+  adopt?(path: string, rows: number): void;
   /** Flushes and closes the file. Files that are still open when the task's function returns are closed then. */
   close(): void;
 }
@@ -43,7 +43,7 @@ export interface TaskOutput {
    */
   create(options?: OutputFileOptions): OutputWriter;
   /** @internal Creates a directory for a native library to write to. Returns undefined if the target is not on this host. */
-  workDirectory(): string | undefined;
+  workDirectory?(): string | undefined;
 }
 
 /** The function that writes one partition. */

@@ -19,6 +19,8 @@ import { withWrittenColumns } from "./written-columns.js";
 
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
+/** The stored size of a compressed file that one query inflates to the scratch directory. */
+const INFLATED_BYTES_MAX = 2 ** 30;
 const FIXED_VALUE_BYTES = 8;
 /** A footer does not tell the size of the values that a dictionary encodes. */
 const MIN_VARIABLE_VALUE_BYTES = 16;
@@ -109,6 +111,7 @@ export class FileSource {
           listing.partitionColumns.length > 0 ||
           listing.skip !== undefined ||
           isInferredJson(listing) ||
+          hasCompressed(listing.files) ||
           (listing.description.layout.format !== "parquet" && listing.columns.length > NARROW_COLUMNS_MAX) ||
           listing.description.mayBeLegacy === true,
         scan: async (bindings, requests) =>
@@ -188,7 +191,9 @@ export class FileSource {
       ...item,
       isUnused: used?.has(item.column) === false,
     }));
-    const spec = { selected, layout };
+    // DuckDB itself stops at a limit, but only after a file has been inflated.
+    const isLimited = hasCompressed(files) && requests?.length === 1 && !skipsBadRecords(listing.description);
+    const spec = { selected, layout, rowLimit: isLimited ? requests[0]?.rowLimit : undefined };
     return this.#tableScan(listing, files, [{ parts: files.map(wholeFile) }], spec, action);
   }
 
@@ -293,12 +298,18 @@ function isInferredJson({ description: { layout } }: Listing): boolean {
   return layout.format === "json" && layout.isInferred;
 }
 
+function hasCompressed(files: readonly InputFile[]): boolean {
+  return files.some(({ codec }) => codec !== undefined);
+}
+
 /** One task would do the work that these files need before DuckDB sees them on a single thread. */
 function reasonToDistribute(listing: Listing): string | undefined {
   const { files } = listing;
   if (files.some(({ path }) => !isAbsolute(path))) return "it reads remote files";
   if (totalBytes(files) <= MIN_SPLIT_BYTES) return undefined;
-  if (files.some(({ codec }) => codec !== undefined)) return "it reads compressed files";
+  // Tasks inflate several files at once, whereas one file is best inflated first, and then read by all threads.
+  const isInflatedFirst = files.length === 1 && totalBytes(files) <= INFLATED_BYTES_MAX;
+  if (hasCompressed(files) && !isInflatedFirst) return "it reads compressed files";
   if (files.some(({ encoding }) => encoding !== undefined)) return "it converts text to UTF-8";
   if (skipsBadRecords(listing.description)) return "it looks for bad records";
   return isInferredJson(listing) ? "it checks the fields of JSON without a schema" : undefined;

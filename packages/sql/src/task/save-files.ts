@@ -30,7 +30,7 @@ export async function saveWrittenFiles(
 ): Promise<void> {
   const { format } = settings;
   const compression = format !== "parquet" && settings.compression === "gzip" ? "gzip" : undefined;
-  const workDirectory = compression === undefined ? output.workDirectory() : undefined;
+  const workDirectory = compression === undefined ? output.workDirectory?.() : undefined;
   taskToWorkDirectory.set(runningTask(), workDirectory);
   for await (const batch of batches) {
     for (const written of batch.rows()) {
@@ -38,7 +38,7 @@ export async function saveWrittenFiles(
       checkDirectory(directory, keys);
       const file = output.create({ directory: portableDirectory(directory), extension: `.${format}`, compression });
       const start = format === "csv" ? correctedStart(path, settings) : undefined;
-      if (workDirectory !== undefined && start === undefined) file.adopt(path, rows);
+      if (workDirectory !== undefined && start === undefined && file.adopt !== undefined) file.adopt(path, rows);
       else copy(written, start, file);
       file.close();
     }

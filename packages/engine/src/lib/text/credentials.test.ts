@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { formatRows } from "../../runtime/text/format-rows.js";
 import { hideCredentials, isCredential } from "./credentials.js";
-import { formatRows } from "./format-rows.js";
 import { describeRecord, describeValueAt } from "./show-value.js";
 
 it("knows the names of credentials", () => {

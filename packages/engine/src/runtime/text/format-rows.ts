@@ -1,6 +1,6 @@
-import { isDate, isPlainObject } from "../values/plain-object.js";
+import { describeCell } from "../../lib/text/show-value.js";
+import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
 import { formatTable } from "./format-table.js";
-import { describeCell } from "./show-value.js";
 
 type Describe = (value: unknown) => string;
 

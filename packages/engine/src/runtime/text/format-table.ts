@@ -1,6 +1,6 @@
 /** Formats the output of `RDD.show` and `DataFrame.show`. */
 
-import { escapeControls } from "./terminal-text.js";
+import { escapeControls } from "../../lib/text/terminal-text.js";
 
 const MAX_CELL_WIDTH = 40;
 
