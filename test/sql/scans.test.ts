@@ -225,6 +225,13 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
   });
 });
 
+it("checks only the first rows with zod for a limit", async () => {
+  writeFileSync(pathOf("late-error.csv"), "id\n1\n2\n3\nfour\n");
+  const frame = auto.read.csv(pathOf("late-error.csv"), { schema: z.object({ id: z.int() }) });
+  expect(await frame.take(2)).toEqual([{ id: 1 }, { id: 2 }]);
+  expect((await errorOf(frame.collect())).code).toBe("INVALID_DATA");
+});
+
 it("inflates one compressed file for one query, but only its start for a limit", async () => {
   const [path, rows] = [
     pathOf("hashes.csv.gz"),

@@ -93,7 +93,8 @@ async function scanRecords(
   const count = isDryRun ? minPartitions : await site.attribute(() => records.getNumPartitions({ signal }));
   const columns = selected.length === 0 ? [PLACEHOLDER] : selected.map(({ column }) => column);
   const arePlain = simpleChecks(source.schema) !== undefined;
-  const ingest = ingestRecords.bind(undefined, { columns, timeZone: settings.timeZone, inferred: false, arePlain });
+  const spec = { columns, timeZone: settings.timeZone, inferred: false, arePlain };
+  const ingest = ingestRecords.bind(undefined, spec, request.rowLimit);
   const rdd = site.attribute(() => (count === 0 ? context.parallelize<unknown>([], 1) : records).mapPartitions(ingest));
   return {
     // Running the scan again would repeat the user's transforms and add bad records to the accumulator twice.

@@ -38,8 +38,16 @@ export function ingestRows(spec: IngestSpec, batches: Batches): AsyncGenerator<V
 }
 
 /** Like `ingestRows`, for a synchronous source. It saves measuring each row for a batch. */
-export function ingestRecords(spec: IngestSpec, rows: Iterable<unknown>): Iterable<Values[]> {
-  return inVectors(rows, spec.columns.length, rowConverter(spec));
+export function ingestRecords(
+  spec: IngestSpec,
+  limit: number | undefined,
+  rows: Iterable<unknown>,
+): Iterable<Values[]> {
+  return inVectors(
+    limit === undefined ? rows : Iterator.from(rows).take(limit),
+    spec.columns.length,
+    rowConverter(spec),
+  );
 }
 
 export async function* batchVectors(batches: Batches, width: number, add: AddRow): AsyncGenerator<Values[]> {
