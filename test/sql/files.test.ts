@@ -173,6 +173,11 @@ describe("writing", () => {
     expect(readFileSync(join(own, "_SUCCESS"), "utf8")).toBe(readFileSync(join(other, "_SUCCESS"), "utf8"));
   });
 
+  it("saves partitions below a directory whose name has a backslash", async () => {
+    const saved = await frame.write.parquet(join(directory, "out\\sales"), { partitionBy: "day" });
+    expect(saved.rows).toBe(3);
+  });
+
   it("keeps the order, the digits of sums, and the columns of an empty result", async () => {
     const small = await SqlSession.create(vc, { distribute: "always", maxPartitionBytes: 1, shufflePartitions: 3 });
     const sorted = join(directory, "sorted");

@@ -81,3 +81,10 @@ it("parses the text of a type before the query, also if that does not read it", 
   ]);
   expect((await errorOf(times("noon").select("id").collect())).message).toContain("noon");
 });
+
+it("tells the keys of a map apart as DuckDB does", async () => {
+  const count = (type: string, ...keys: unknown[]) =>
+    session.createDataFrame([{ a: new Map(keys.map((key) => [key, 1])) }], { a: `map(${type}, integer)` }).count();
+  expect(await count("blob", Buffer.from("\\x00"), Buffer.from([0]))).toBe(1);
+  await expect(count("float", 0.1, 0.10000000001)).rejects.toMatchObject({ code: "INVALID_DATA" });
+});

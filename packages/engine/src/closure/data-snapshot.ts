@@ -90,6 +90,12 @@ export class DataSnapshot {
     return false;
   }
 
+  *objects(): Generator<object> {
+    for (const page of this.#pages) {
+      for (let at = 0; at < page.length; at += 2 + (page[at + 1] as number)) yield page[at] as object;
+    }
+  }
+
   #newPage(): unknown[] {
     const page: unknown[] = [];
     this.#pages.push(page);

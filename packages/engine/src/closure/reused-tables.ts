@@ -25,6 +25,7 @@ export class ReusedTable {
   /** Whether no task is using it. */
   isFree = false;
   #snapshot: DataSnapshot | undefined;
+  #shapes: unknown[] | undefined;
 
   constructor(value: object, bytes: Uint8Array) {
     this.value = value;
@@ -41,7 +42,15 @@ export class ReusedTable {
     if (this.#snapshot !== undefined) return this;
     this.#snapshot = new DataSnapshot({ includes: () => true, includesWithFunctions: () => true });
     this.#snapshot.add(this.value, new Set());
+    this.#shapes = shapesOf(this.#snapshot);
     return this;
+  }
+
+  /** Whether it is still as it was decoded, also in what a snapshot does not compare, such as the names of fields. */
+  hasItsShapes(): boolean {
+    const before = this.#shapes;
+    const now = before && this.#snapshot && shapesOf(this.#snapshot);
+    return now !== undefined && now.length === before?.length && now.every((part, at) => part === before[at]);
   }
 
   get valueCount(): number {
@@ -51,6 +60,22 @@ export class ReusedTable {
   hasChange(counts: (change: DataChange) => boolean): boolean {
     return this.#snapshot?.hasChange(counts) ?? false;
   }
+}
+
+/**
+ * Returns the prototype of each object, whether it is extensible, and its keys, which for an array are only counted. Returns
+ * undefined for a table with vectors of numbers, whose keys take longer to list than the numbers to decode.
+ */
+function shapesOf(snapshot: DataSnapshot): unknown[] | undefined {
+  const shapes: unknown[] = [];
+  for (const object of snapshot.objects()) {
+    const isArray = Array.isArray(object);
+    if (ArrayBuffer.isView(object) || (isArray && typeof object[0] === "number")) return undefined;
+    const keys = Reflect.ownKeys(object);
+    shapes.push(Object.isExtensible(object) && Object.getPrototypeOf(object), keys.length);
+    if (!isArray) for (const key of keys) shapes.push(key);
+  }
+  return shapes;
 }
 
 /** The latest copies of the tables of one envelope. */
@@ -69,7 +94,7 @@ export class ReusedTables {
 
 function freeTableOf(bytes: Uint8Array, decode: () => object): ReusedTable {
   const known = sizeToTable.get(bytes.length)?.deref();
-  if (known?.isFree === true && compareBytes(known.bytes, bytes) === 0) return known;
+  if (known?.isFree === true && compareBytes(known.bytes, bytes) === 0 && known.hasItsShapes()) return known;
   const table = new ReusedTable(decode(), bytes);
   sizeToTable.set(bytes.length, new WeakRef(table));
   return table;

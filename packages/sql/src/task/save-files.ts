@@ -1,6 +1,7 @@
 /** Hands the files that a task's query has written to the commit of a save. */
 
 import { rmSync } from "node:fs";
+import { sep } from "node:path";
 import type { TaskContext } from "volley";
 import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
 import { checkPartitionValue, csvRecords, csvStart, type PartitionKey } from "volley/formats";
@@ -30,7 +31,9 @@ export async function saveWrittenFiles(
 ): Promise<void> {
   const { format } = settings;
   const compression = format !== "parquet" && settings.compression === "gzip" ? "gzip" : undefined;
-  const workDirectory = compression === undefined ? output.workDirectory?.() : undefined;
+  const offered = compression === undefined ? output.workDirectory?.() : undefined;
+  // In a partitioned write, DuckDB takes a backslash for a separator on every platform.
+  const workDirectory = sep === "/" && offered?.includes("\\") ? undefined : offered;
   taskToWorkDirectory.set(runningTask(), workDirectory);
   for await (const batch of batches) {
     for (const written of batch.rows()) {

@@ -1,6 +1,6 @@
 /** Converts JavaScript values to DuckDB's. A value that does not fit its type is an error, never rounded or wrapped. */
 
-import type { DuckDBValue } from "@duckdb/node-api";
+import type { DuckDBBlobValue, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { jsonTextOf } from "volley/formats";
 import { parseIsoDate, showValue, warnOnce } from "volley/internal";
@@ -124,7 +124,7 @@ function tryFromJs(
       return (value) => {
         const entries = entriesOf(value)?.map(toEntry);
         // DuckDB does not check the maps of a vector. Two Dates, for example, may be the same key.
-        const keys = new Set(entries?.flatMap(({ key }) => (key === null ? [] : String(key))));
+        const keys = new Set(entries?.flatMap(({ key }) => (key === null ? [] : identityOf(key, childType(type, 0)))));
         return keys.size === entries?.length ? api.mapValue(entries) : undefined;
       };
     }
@@ -157,4 +157,10 @@ function integerFromJs(bits: number, signed: boolean): (value: unknown) => DuckD
     const isWhole = typeof value === "bigint" || (typeof value === "number" && Number.isInteger(value));
     return isWhole && value >= min && value < limit ? convert(value) : undefined;
   };
+}
+
+/** Returns text that is the same for the keys that DuckDB takes for equal. */
+function identityOf(key: DuckDBValue, { id }: SqlType): string {
+  if (id === "BLOB") return Buffer.from((key as DuckDBBlobValue).bytes).toString("hex");
+  return String(id === "FLOAT" ? Math.fround(key as number) : key);
 }
