@@ -19,15 +19,15 @@ export { isChanged, mayHaveLongNumber, quoteLongNumbers } from "./base/long-numb
 /** @internal */
 export { checkFormatOptions, type RouteOptions } from "./base/options.js";
 /** @internal */
-export { findFormats, formatHint, valueParser } from "./csv/column-formats.js";
+export { type Finding, findFormats, formatHint, valueParser } from "./csv/column-formats.js";
 /** @internal */
 export { columnNames, warnOfRepeatedName } from "./csv/column-names.js";
 /** @internal */
-export { csvCharacters } from "./csv/csv-characters.js";
+export { csvCharacters, type NullValue, nullTexts } from "./csv/csv-characters.js";
 /** @internal */
-export { LAYOUT_ADVICE, scanCsvRange } from "./csv/csv-reader.js";
+export { scanCsvRange } from "./csv/csv-reader.js";
 /** @internal */
-export { type CsvRecord, csvRecords, hasFieldCount, type Quoting } from "./csv/csv-records.js";
+export { type CsvRecord, csvRecords, hasFieldCount, isBlankLine, type Quoting } from "./csv/csv-records.js";
 /** @internal */
 export { csvStart, FORMULA_START } from "./csv/csv-writer.js";
 /** @internal */
@@ -47,7 +47,9 @@ export { numberPatterns } from "./csv/number-formats.js";
 /** @internal */
 export { requireSameDecimal, sampleCsv, sampledBytes } from "./csv/sample-csv.js";
 /** @internal */
-export { refuseTotals } from "./csv/totals.js";
+export { LAYOUT_ADVICE, layoutAdvice } from "./csv/titles.js";
+/** @internal */
+export { type CheckChunks, refuseTotals, UNCHECKED } from "./csv/totals.js";
 /** @internal */
 export { addDeltaColumns, addDeltaConstraint, dropDeltaConstraint } from "./delta/alter-table.js";
 /** @internal */
@@ -127,7 +129,7 @@ export { checkReplacedValue, warnOfReplacedColumns } from "./read/directory-colu
 /** @internal */
 export { readFileStart, type SampleCall } from "./read/file-start.js";
 /** @internal */
-export { type OpenRange, openRange, restOfFile } from "./read/open-range.js";
+export { isPartFile, type OpenRange, openRange, restOfFile } from "./read/open-range.js";
 /** @internal */
 export { RECORD_BYTES_MAX, RECORD_TOO_LONG } from "./read/text-window.js";
 /** @internal */

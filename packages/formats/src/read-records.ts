@@ -479,7 +479,7 @@ function statedLayout(method: string, options: ReadOptions, hasSchema: boolean):
 function decodingOf(method: string, { encoding, nullValue = "" }: ReadOptions) {
   const name = canonicalEncoding(encoding ?? "utf-8");
   if (name === undefined || name === "utf-8") return {};
-  if (!/^\p{ASCII}*$/u.test(nullValue))
+  if (!/^\p{ASCII}*$/u.test(String(nullValue)))
     throw invalidOptions(method, "nullValue must be ASCII unless the encoding is UTF-8");
   return singleByteDecoder(name) === undefined ? { transcodedFrom: name } : { encoding: name };
 }

@@ -118,7 +118,7 @@ describe("a column that can be read in two ways", () => {
   ])("such as %s fails only a job that depends on the choice", async (larger, smaller, type, option, advice) => {
     const path = save(`id,v\n1,${larger}\n2,${smaller}\n`);
     const rows = session.read.csv(path);
-    expect(await rows.groupBy("v").count().count()).toBe(2);
+    expect(await rows.groupBy("id").count().count()).toBe(2);
     for (const query of [
       rows.orderBy("v"),
       rows.withColumnRenamed("v", "w").where((c) => c["w"]!.gt("1")),

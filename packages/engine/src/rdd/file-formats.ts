@@ -82,8 +82,11 @@ export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T>, CsvLayoutO
   readonly quote?: string | undefined;
   /** The character before a quote inside a quoted field. The default is the quote; Spark writes a backslash. */
   readonly escape?: string | undefined;
-  /** The text of null, unless it is quoted or the schema forbids null. The default is the empty string. */
-  readonly nullValue?: string | undefined;
+  /**
+   * The text of null, or a list of such texts, unless it is quoted or the schema forbids null. The default is the empty string.
+   * In numbers and dates, a blank field is always null.
+   */
+  readonly nullValue?: string | readonly string[] | undefined;
   /** Whether quoted fields may contain line breaks (the default). False saves one pass over files that are split. */
   readonly multiLine?: boolean | undefined;
 }

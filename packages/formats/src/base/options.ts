@@ -64,11 +64,17 @@ const STRPTIME: OptionRule = [
 ];
 const ROOTS: OptionRule = [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"];
 
+const NULL_TEXT = textOf(Number.POSITIVE_INFINITY, "a string without separators, quotes and line breaks");
+const NULL_TEXTS: OptionRule = [
+  (value) => (Array.isArray(value) ? value.length > 0 && value.every(NULL_TEXT[0]) : NULL_TEXT[0](value)),
+  `${NULL_TEXT[1]}, or an array of those`,
+];
+
 /** `csvCharacters` checks how these fit together. */
 const CSV = {
   header: FLAG,
   sep: textOf(1, "one ASCII character other than the quote or a line break"),
-  nullValue: textOf(Number.POSITIVE_INFINITY, "a string without separators, quotes and line breaks"),
+  nullValue: NULL_TEXT,
 };
 
 const READ = {
@@ -110,6 +116,7 @@ const RULES = {
     csv: {
       ...READ,
       ...CSV,
+      nullValue: NULL_TEXTS,
       ...FILES,
       encoding: ENCODING,
       quote: textOf(1, 'one ASCII character, or "" for no quoting'),

@@ -1,6 +1,7 @@
 /**
- * Finds how each column of CSV files writes its numbers or dates, from a sample of its values. Plain numbers and ISO 8601
- * win wherever they fit. Otherwise a column takes the one format that fits all values, or has a doubt.
+ * Finds how each column of CSV files writes its numbers or dates, from a sample of its values. A column's own spelling decides.
+ * If that has two readings, the column has a doubt. `1.250` and `1,234` are English, unless another column shows a decimal comma:
+ * between semicolons that settles the file, as Excel writes it, and otherwise it raises a doubt.
  */
 
 import { parseIsoDate, showValue } from "volley/internal";
@@ -14,7 +15,7 @@ export interface SampledColumn {
   readonly name: string;
   /** Its distinct values, without nulls. */
   readonly values: readonly string[];
-  /** What the schema declares. Other columns only show the file's habits, unless their types are inferred. */
+  /** What the schema declares. */
   readonly kind: "number" | "date" | undefined;
   /** Whether the schema declares it as text. Its 1,2 may then be a list. */
   readonly isText?: boolean | undefined;
@@ -27,8 +28,13 @@ export interface FormatOptions {
   readonly timestampFormat?: string | undefined;
 }
 
-/** `doubt` says why the column can be read in two ways, and names the option. @internal */
-export type Finding = { readonly format: ValueFormat; readonly doubt?: undefined } | { readonly doubt: string };
+/** @internal */
+export interface Finding {
+  /** With a doubt, one of the two readings. */
+  readonly format: ValueFormat;
+  /** Set if the column has two readings. It shows some values, and names the option. */
+  readonly doubt?: string;
+}
 
 /** Returns a function that gives the plain text of a value in a format, or undefined if it has another. @internal */
 export function valueParser(format: ValueFormat): (text: string) => string | undefined {
@@ -47,20 +53,24 @@ export function findFormats(
   options: FormatOptions,
   known: ReadonlyMap<string, ValueFormat> = new Map(),
 ): Map<string, Finding> {
-  const numbers = columns.flatMap((column) => (column.kind === "date" ? [] : (numbersOf(column, sep, options) ?? [])));
-  const marks = new Set(numbers.flatMap(({ shows }) => shows ?? []));
   const knownMarks = [...known.values()].flatMap((format) => (typeof format === "string" ? [] : format.decimal));
-  for (const mark of knownMarks) marks.add(mark);
-  // A comma that only a column of text shows may be that of a list, which leaves both marks possible.
-  const provesComma = (column: Numbers) => column.shows === "," && (!column.isText || isAmount(column));
-  if (marks.has(",") && !knownMarks.includes(",") && !numbers.some(provesComma)) marks.add(".");
+  const isPlain = ({ values }: SampledColumn) => values.every((value) => NUMBER_TEXT.test(value));
+  const { plain = [], others = [] } = Object.groupBy(
+    columns.filter(({ kind }) => kind !== "date"),
+    (column) => (isPlain(column) ? "plain" : "others"),
+  );
+  const numbers = others.flatMap((column) => numbersOf(column) ?? []);
+  const withCommas = numbers.filter(({ shows }) => shows === ",");
+  const hasCommas = withCommas.length > 0 || knownMarks.includes(",");
+  // Nothing else can change what a plain number means.
+  if (hasCommas || options.decimal !== undefined) numbers.push(...plain.flatMap((column) => numbersOf(column) ?? []));
+  const hasPoints = numbers.some(({ shows }) => shows === ".") || knownMarks.includes(".");
+  const hasOnlyLists = !knownMarks.includes(",") && withCommas.every((column) => column.isText && !isAmount(column));
+  const isSettled = hasCommas && sep === ";" && !hasPoints && !hasOnlyLists;
   const dates = columns.flatMap((column) => (column.kind === "number" ? [] : (datesOf(column) ?? [])));
-  const stated = [options.dateFormat, options.timestampFormat];
-  const settled = [...stated, ...known.values(), ...dates.map(({ formats }) => formats.length === 1 && formats[0])];
-  const days = new Set(settled.flatMap((format) => (typeof format === "string" ? dayPart(format) : [])));
   const findings = new Map<string, Finding | undefined>([
-    ...numbers.map((column) => [column.name, numberFinding(column, marks, sep, options.decimal)] as const),
-    ...dates.map((column) => [column.name, dateFinding(column, days)] as const),
+    ...numbers.map((column) => [column.name, numberFinding(column, { sep, hasCommas, isSettled }, options)] as const),
+    ...dates.map((column) => [column.name, dateFinding(column, options)] as const),
   ]);
   for (const [name, format] of known) {
     if (typeof format === "string" || options.decimal === undefined) findings.set(name, { format });
@@ -77,16 +87,15 @@ interface Numbers extends SampledColumn {
   readonly shows: NumberFormat["decimal"] | undefined;
 }
 
+const EXAMPLES_MAX = 3;
 const MARKS = [".", ","] as const;
 const ANY_NUMBER = MARKS.map((decimal) => numberParser({ decimal, currency: null }));
 const isAnyNumber = (value: string) =>
   NUMBER_TEXT.test(value) || ANY_NUMBER.some((parse) => parse(value) !== undefined);
 
-function numbersOf(column: SampledColumn, sep: string, { decimal }: FormatOptions): Numbers | undefined {
+function numbersOf(column: SampledColumn): Numbers | undefined {
   const isDeclared = column.kind === "number";
   const isPlain = column.values.every((value) => NUMBER_TEXT.test(value));
-  // Between commas, nothing can change what a plain number means.
-  if (isPlain && sep === "," && decimal === undefined) return undefined;
   if (!isPlain && !isDeclared && !column.values.every(isAnyNumber)) return undefined;
   // In a declared column, any other value is a bad record.
   const values = column.values.filter((value) => /\d/.test(value) && (isPlain || isAnyNumber(value)));
@@ -108,49 +117,46 @@ function numbersOf(column: SampledColumn, sep: string, { decimal }: FormatOption
   return { ...column, values, isPlain: values.every((value) => NUMBER_TEXT.test(value)), currency, fits, shows };
 }
 
-/** `marks` are the decimal marks that the columns of the file prove. Returns undefined for a column that needs no format. */
+/** What a column's surroundings say about decimal commas. */
+interface Surroundings {
+  readonly sep: string;
+  /** Whether some column shows one. */
+  readonly hasCommas: boolean;
+  /** Whether all columns have them. */
+  readonly isSettled: boolean;
+}
+
+/** Returns undefined for a column that is plain, or that stays text. */
 function numberFinding(
   column: Numbers,
-  marks: ReadonlySet<NumberFormat["decimal"]>,
-  sep: string,
-  stated: NumberFormat["decimal"] | undefined,
+  { sep, hasCommas, isSettled }: Surroundings,
+  { decimal: stated }: FormatOptions,
 ): Finding | undefined {
-  const { values, kind, currency, fits } = column;
-  if (stated !== undefined) {
-    const applies = kind === "number" || (values.length > 0 && fits.includes(stated));
-    return applies ? { format: { decimal: stated, currency: currency || null } } : undefined;
-  }
-  if (fits.length === 0) return undefined;
-  const example = values.find((value) => /[.,]/.test(value));
-  const hasMarks = example !== undefined;
-  const mark =
-    sep === "," || !marks.has(",")
-      ? markAmongPoints(column, sep === "," || marks.has(".") || !hasMarks)
-      : markAmongCommas(column, marks.has("."), hasMarks);
-  if (mark !== "ambiguous") return mark && { format: { decimal: mark, currency } };
-  return {
-    doubt: `${showValue(example)} can be read in two ways. Pass decimal: "," if a comma is the decimal mark, or decimal: "." if a point is`,
-  };
+  const { values, kind, currency, fits, shows, isPlain } = column;
+  const isDeclared = kind === "number";
+  if (!isDeclared && values.length === 0) return undefined;
+  if (stated !== undefined)
+    return isDeclared || fits.includes(stated)
+      ? { format: { decimal: stated, currency: currency || null } }
+      : undefined;
+  const withComma = { format: { decimal: ",", currency } } as const;
+  const english = isPlain ? undefined : ({ format: { decimal: ".", currency } } as const);
+  if (!fits.includes(",")) return fits.length > 0 ? english : undefined;
+  if (isSettled) return withComma;
+  const marked = values.filter((value) => /[.,]/.test(value));
+  const doubt = `${examples(marked)} can be read in two ways. Pass decimal: "," if a comma is the decimal mark, or decimal: "." if a point is`;
+  if (fits.includes(".")) return hasCommas && marked.length > 0 ? { ...withComma, doubt } : english;
+  if (shows === "," && (sep === ";" || isAmount(column))) return withComma;
+  // 12,5 may also be a list, and between commas a mistyped thousand.
+  if (!isDeclared) return undefined;
+  return sep === "," ? { ...withComma, doubt } : withComma;
 }
 
-type FoundMark = NumberFormat["decimal"] | "ambiguous" | undefined;
-
-/** For a file without decimal commas. `1,234` is 1234 if the point `isSettled`, as by commas between the fields. */
-function markAmongPoints({ isPlain, fits, shows }: Numbers, isSettled: boolean): FoundMark {
-  if (isPlain) return undefined;
-  if (!fits.includes(".")) return shows === "," ? "ambiguous" : undefined;
-  return isSettled ? "." : "ambiguous";
-}
-
-/** For a file in which some column has decimal commas, so that `1.234` is 1234, unless the file also `hasPoints`. */
-function markAmongCommas(column: Numbers, hasPoints: boolean, hasMarks: boolean): FoundMark {
-  const { values, kind, isPlain, fits, shows } = column;
-  if (!fits.includes(",")) return isPlain ? undefined : ".";
-  if (values.length === 0) return kind === "number" ? "," : undefined;
-  if (!hasPoints) return ",";
-  if (!hasMarks) return isPlain ? undefined : ",";
-  // The file has both marks, so 1,2 may be a list.
-  return shows === "," && (kind === "number" || isAmount(column)) ? "," : "ambiguous";
+function examples(values: readonly string[]): string {
+  return values
+    .slice(0, EXAMPLES_MAX)
+    .map((value) => showValue(value))
+    .join(", ");
 }
 
 /** Whether values with a comma cannot be lists. */
@@ -182,14 +188,15 @@ function datesOf(column: SampledColumn): Dates | undefined {
 
 const dayPart = (format: string) => format.replaceAll("%-", "%").split(" ")[0] as string;
 
-/** `days` are the orders of day and month that other columns prove. */
-function dateFinding({ values, formats }: Dates, days: ReadonlySet<string>): Finding {
-  const [format, other] = formats.length === 1 ? formats : formats.filter((each) => days.has(dayPart(each)));
+/** Either option states the order of the day and the month, for dates and for times. */
+function dateFinding({ values, formats }: Dates, { dateFormat, timestampFormat }: FormatOptions): Finding {
+  const [first = ""] = formats;
+  const statedDays = [dateFormat ?? [], timestampFormat ?? []].flat().map(dayPart);
+  const [format, other] = formats.length === 1 ? formats : formats.filter((each) => statedDays.includes(dayPart(each)));
   if (format !== undefined && other === undefined) return { format };
   const options = formats.map((each) => `${hasTime(each) ? "timestampFormat" : "dateFormat"}: ${JSON.stringify(each)}`);
-  return {
-    doubt: `in ${showValue(values[0])}, either the day or the month may come first. Pass ${options.join(" or ")}`,
-  };
+  const doubt = `in ${examples(values)}, either the day or the month may come first. Pass ${options.join(" or ")}`;
+  return { format: first, doubt };
 }
 
 /** Returns a line that names the option for the value that an error quotes, if that is a number or a date in some format. @internal */

@@ -10,17 +10,18 @@ import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { formatHint, valueParser } from "./column-formats.js";
 import { warnOfRepeatedName } from "./column-names.js";
+import { csvRecords } from "./csv-records.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 import { type CsvDescription, type DeclaredColumn, describeCsv } from "./describe-csv.js";
 import { withoutFooter } from "./footer.js";
 import { requireSameDecimal, type SampleSettings, storedColumns } from "./sample-csv.js";
-import { refuseTotals } from "./totals.js";
+import { layoutAdvice } from "./titles.js";
+import { refuseTotals, UNCHECKED } from "./totals.js";
 
 export interface CsvReadSettings extends SampleSettings, Pick<CsvSyntax, "multiLine"> {}
 
-/** @internal */
-export const LAYOUT_ADVICE =
-  "If that line is above the header or below the rows, pass skip or footer. Otherwise, check the option sep, and quote the fields that contain it.";
+/** Advice on the layout looks at this much of a file, which every task has fetched anyway. */
+const ADVISED_BYTES = 8 << 10;
 const TEXT_AFTER_QUOTE = "it has text after its closing quote";
 
 export const csvReader: FormatReader<CsvReadSettings> = {
@@ -33,13 +34,15 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const start = startReading(opened, range.file, context, settings);
       if (start === undefined) return;
       if (start instanceof Rejection) return rejectRange(opened, range, start, context, settings);
-      const { description, names, build } = start;
+      const { description, names, build, checked, head } = start;
       if (context.type === undefined) warnOfRepeatedName(description.fields, names);
-      const readFrom = (offset: number) => withoutFooter(opened.readFrom(offset), description.footer);
+      const readFrom = (offset: number) => withoutFooter(checked(opened.readFrom(offset)), description.footer);
       window = new TextWindow(range, { encoding: settings.encoding, firstRecord: description.dataStart, readFrom });
       const scanner = new CsvScanner(window, { ...settings, ...description.quoting }, context.badRecords.isComplete);
+      const advice = () =>
+        layoutAdvice([...csvRecords(head.replace(/[^\r\n]*$/, ""), description.quoting)], description.first?.row ?? 0);
       const hint = (reason: string) =>
-        nullValueHint(reason) + formatHint(reason) + (/^expected \d+ fields/.test(reason) ? `\n${LAYOUT_ADVICE}` : "");
+        nullValueHint(reason) + formatHint(reason) + (/^expected \d+ fields/.test(reason) ? `\n${advice()}` : "");
       const textOf = () => scanner.recordText();
       window.showProgress(range);
       context.showPosition?.(() => scanner.position);
@@ -102,7 +105,8 @@ export function scanCsvRange(
 }
 
 /** Returns undefined for an empty file. A stream must get past a wrong header, so it gets a `Rejection` and not an error. */
-function startReading({ text, isFirst }: OpenRange, file: InputFile, context: ReadContext, settings: CsvReadSettings) {
+function startReading(opened: OpenRange, file: InputFile, context: ReadContext, settings: CsvReadSettings) {
+  const { text, isFirst } = opened;
   const { badRecords, findings = NO_FINDINGS } = context;
   try {
     const all = declaredColumns(context.type);
@@ -111,12 +115,14 @@ function startReading({ text, isFirst }: OpenRange, file: InputFile, context: Re
     const byPosition = settings.header ? undefined : declared?.map(({ name }) => name);
     if (description.first === undefined && (byPosition === undefined || settings.skip)) return undefined;
     if (settings.header) requireClosedQuotes(description, file);
-    if (settings.footer === undefined && (isFirst || badRecords.isComplete))
-      refuseTotals(text, file, description, badRecords.areSkipped ? declared : []);
+    const checksTotals = settings.footer === undefined && (isFirst || badRecords.isComplete);
+    const totals = { rejected: badRecords.areSkipped ? declared : [], isEager: badRecords.isComplete };
+    const checked = checksTotals ? refuseTotals(text, file, description, totals) : UNCHECKED;
+    const head = text.bytes.first(ADVISED_BYTES).toString("utf8", description.start);
     if (settings.decimal === undefined && declared?.some(({ kind }) => kind === "number"))
       requireSameDecimal(text, file, description, findings);
     const names = byPosition ?? description.names;
-    return { description, names, build: csvRowBuilder(file, names, context, findings) };
+    return { description, names, checked, head, build: csvRowBuilder(file, names, context, findings) };
   } catch (error) {
     if (!badRecords.isComplete || !VolleyError.is(error, "INVALID_DATA")) throw error;
     return new Rejection(error.message);
@@ -184,7 +190,7 @@ function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection
     return new Rejection(
       `${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${quoteProblem(scanner)}${scanner.escapeHint(scanner.text(field))}`,
     );
-  if (fieldCount === names.length) return undefined;
+  if (scanner.hasFieldCount(names.length)) return undefined;
   const text = JSON.stringify(scanner.recordText().slice(0, 100));
   return new Rejection(`expected ${names.length} fields, but found ${fieldCount} in ${text}`);
 }
@@ -194,12 +200,12 @@ function fieldReader(field: number, type: ValueType, format?: ValueFormat): (sca
   const forNull = type.isNullable === true ? null : undefined;
   const parse = inFormat(textParser(type), format);
   if (parse === undefined) return (scanner) => (allowsNull && scanner.isNull(field) ? forNull : scanner.text(field));
-  // pandas quotes a missing value if it is the only field, or if all fields are quoted. It cannot be a number or a date.
-  const mayBeQuoted = type.kind !== "bytes" && type.allowsString !== true;
+  // pandas quotes a missing value if it is the only field, or if all fields are quoted.
+  const cannotBeText = type.kind !== "bytes" && type.allowsString !== true;
   if (!isNumeric(type.kind) || format !== undefined)
-    return (scanner) => (allowsNull && scanner.isNull(field, mayBeQuoted) ? forNull : parse(scanner.text(field)));
+    return (scanner) => (allowsNull && scanner.isNull(field, cannotBeText) ? forNull : parse(scanner.text(field)));
   return (scanner) =>
-    allowsNull && scanner.isNull(field, mayBeQuoted)
+    allowsNull && scanner.isNull(field, cannotBeText)
       ? forNull
       : (scanner.shortNumber(field) ?? parse(scanner.text(field)));
 }
@@ -225,7 +231,7 @@ function inlineReader(field: number, type: ValueType, isUsed: boolean): InlineRe
   const allowsNull = type.isNullable === true || type.isOptional === true;
   const read = fieldReader(field, type);
   return {
-    // `read` decides what a quoted `nullValue` is.
+    // `read` decides what a quoted `nullValue` or a blank field is.
     code: () => (allowsNull ? `record.isNull(${field}, true) ? undefined : ${value}` : value),
     convert: (_, scanner) => read(scanner),
   };

@@ -62,7 +62,12 @@ export function* csvRecords(text: string, quoting: Quoting): Generator<CsvRecord
   }
 }
 
-/** Whether a record has this many fields. DuckDB also accepts a separator after the last one. @internal */
+/** Whether a record has this many fields. A separator may follow the last one. @internal */
 export function hasFieldCount({ fields, quoted }: CsvRecord, count: number): boolean {
   return fields.length === count || (fields.length === count + 1 && fields[count] === "" && !quoted.includes(count));
+}
+
+/** Whether a record has nothing but spaces. In a file of several columns, it is no row. @internal */
+export function isBlankLine({ text, fields }: CsvRecord): boolean {
+  return fields.length === 1 && /^ *$/.test(text);
 }

@@ -6,6 +6,7 @@
 import { shortDate, shortNumber } from "../read/ascii-values.js";
 import { BAD_TEXT_LENGTH_MAX, invalidRecord, type RecordPosition, Rejection } from "../read/bad-records.js";
 import { CR, LF, type TextWindow } from "../read/text-window.js";
+import { type NullValue, nullTexts } from "./csv-characters.js";
 
 export interface CsvSyntax {
   readonly sep: string;
@@ -13,7 +14,7 @@ export interface CsvSyntax {
   readonly quote: string;
   /** Inside quotes, it escapes a quote or itself. A doubled quote is always an escaped one. */
   readonly escape?: string;
-  readonly nullValue: string;
+  readonly nullValue: NullValue;
   readonly multiLine: boolean;
 }
 
@@ -34,7 +35,7 @@ export class CsvScanner {
   /** -1 if quotes are only doubled. */
   readonly #escape: number;
   readonly #escapes: RegExp;
-  readonly #nullBytes: Uint8Array;
+  readonly #nulls: readonly Uint8Array[];
   /** The start, end and quoting of each field. The quotes of a well-formed field are outside its bounds. */
   #fields = new Int32Array(3 * 32);
   #recordStart = 0;
@@ -54,7 +55,7 @@ export class CsvScanner {
       byte < 0 ? [] : `\\x${byte.toString(16).padStart(2, "0")}`,
     );
     this.#escapes = new RegExp(`[${special.join("")}]([${special.join("")}])`, "g");
-    this.#nullBytes = Buffer.from(syntax.nullValue);
+    this.#nulls = nullTexts(syntax.nullValue).map((text) => Buffer.from(text));
   }
 
   /** Advances to the next record of the range, if there is one. Throws INVALID_DATA for an unclosed quote. */
@@ -64,8 +65,9 @@ export class CsvScanner {
     return true;
   }
 
+  /** Whether the record has nothing but spaces. */
   get isBlankLine(): boolean {
-    return this.#recordStart === this.#recordEnd;
+    return this.fieldCount === 1 && this.#isBlank(this.#recordStart, this.#recordEnd);
   }
 
   get position(): RecordPosition {
@@ -89,18 +91,35 @@ export class CsvScanner {
     return fields[3 * field + 2] === QUOTED_WITH_ESCAPES ? text.replace(this.#escapes, "$1") : text;
   }
 
-  /** Whether a field is the unquoted `nullValue` or, with `mayBeQuoted`, the quoted one. */
-  isNull(field: number, mayBeQuoted = false): boolean {
+  /** Whether a field is an unquoted `nullValue`. If it `cannotBeText`, it may also be quoted, or blank. */
+  isNull(field: number, cannotBeText = false): boolean {
     const fields = this.#fields;
-    const expected = this.#nullBytes;
     const start = fields[3 * field]!;
-    if (fields[3 * field + 1] !== start + expected.length || (!mayBeQuoted && fields[3 * field + 2] !== UNQUOTED))
-      return false;
+    const end = fields[3 * field + 1]!;
+    if (cannotBeText ? this.#isBlank(start, end) : fields[3 * field + 2] !== UNQUOTED) return cannotBeText;
     const { bytes } = this.#window;
-    for (let i = 0; i < expected.length; i++) {
-      if (bytes[start + i] !== expected[i]) return false;
+    const nulls = this.#nulls;
+    for (let index = 0; index < nulls.length; index++) {
+      const expected = nulls[index]!;
+      if (expected.length !== end - start) continue;
+      let same = 0;
+      while (same < expected.length && bytes[start + same] === expected[same]) same++;
+      if (same === expected.length) return true;
     }
-    return true;
+    return false;
+  }
+
+  #isBlank(start: number, end: number): boolean {
+    const { bytes } = this.#window;
+    let at = start;
+    while (at < end && bytes[at] === SPACE) at++;
+    return at === end;
+  }
+
+  /** Whether the record has this many fields, or one more that is empty. */
+  hasFieldCount(count: number): boolean {
+    if (this.fieldCount !== count + 1) return this.fieldCount === count;
+    return this.#fields[3 * count] === this.#recordEnd;
   }
 
   /** Returns advice for a malformed field if it looks like one that Spark wrote. */

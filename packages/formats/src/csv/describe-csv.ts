@@ -11,7 +11,7 @@ import { invalidRecord } from "../read/bad-records.js";
 import { isPartFile } from "../read/open-range.js";
 import { columnNames } from "./column-names.js";
 import { isTabSeparated } from "./csv-characters.js";
-import type { Quoting } from "./csv-records.js";
+import { hasFieldCount, type Quoting } from "./csv-records.js";
 import type { Footer } from "./footer.js";
 import {
   isEmptyRow,
@@ -88,6 +88,7 @@ export function describeCsv(
   // In a file with one column and no header, a blank line is a row.
   const start = first !== undefined && (stated.header || skip > 0) ? first.start : text.start;
   const fields = header === undefined ? [] : writtenNames(header, declared, isByHand);
+  if (header !== undefined && endsWithUnusedName(header, () => records(sep, SEARCHED_RECORDS + 1))) fields.pop();
   const blanks = first?.fields.map(() => "") ?? [];
   return {
     quoting: quotingOf(sep),
@@ -193,6 +194,13 @@ function requireUtf8({ start, end, text: line }: LeadingRecord, text: OpenText, 
     { path, unit: "byte", offset: start },
     `${showValue(line)} is not valid UTF-8. ${ENCODING_ADVICE}`,
   );
+}
+
+/** Whether a separator follows the last name, but not the last field of the first row. */
+function endsWithUnusedName(header: LeadingRecord, records: () => readonly LeadingRecord[]): boolean {
+  const count = header.fields.length - 1;
+  if (count === 0 || !hasFieldCount(header, count)) return false;
+  return records().find(({ start }) => start > header.start)?.fields.length === count;
 }
 
 /** A name keeps its spaces if it is quoted, or if the schema has them too. */

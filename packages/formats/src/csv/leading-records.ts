@@ -2,7 +2,7 @@
 
 import { type OpenText, singleByteDecoder } from "volley/internal";
 import { RECORD_BYTES_MAX } from "../read/text-window.js";
-import { type CsvRecord, csvRecords, type Quoting } from "./csv-records.js";
+import { type CsvRecord, csvRecords, isBlankLine, type Quoting } from "./csv-records.js";
 
 /** The header is searched in this many records. */
 export const SEARCHED_RECORDS = 20;
@@ -38,7 +38,7 @@ export function leadingRecords(
     let hasOpenQuote = false;
     for (const record of csvRecords(latin1, inBytes)) {
       hasOpenQuote ||= record.hasStrayQuote;
-      if (row >= skip && record.text !== "") found.push({ ...located(record, latin1, text.start), row });
+      if (row >= skip && !isBlankLine(record)) found.push({ ...located(record, latin1, text.start), row });
       if (found.length === count) break;
       row++;
     }

@@ -6,8 +6,10 @@ import { type OpenText, showValue } from "volley/internal";
 import { NUMBER_TEXT } from "volley/schema";
 import { type CsvFindings, NO_FINDINGS } from "../base/csv-findings.js";
 import { readFileStart, type SampleCall } from "../read/file-start.js";
+import { isPartFile } from "../read/open-range.js";
 import { type Finding, type FormatOptions, findFormats, type SampledColumn } from "./column-formats.js";
-import { csvRecords } from "./csv-records.js";
+import { type NullValue, nullTexts } from "./csv-characters.js";
+import { csvRecords, hasFieldCount } from "./csv-records.js";
 import { dateParser } from "./date-formats.js";
 import { type CsvDescription, type CsvStatement, type DeclaredColumn, describeCsv } from "./describe-csv.js";
 import { withoutFooter } from "./footer.js";
@@ -15,7 +17,7 @@ import { decodeBytes } from "./leading-records.js";
 
 /** @internal */
 export interface SampleSettings extends CsvStatement, FormatOptions {
-  readonly nullValue: string;
+  readonly nullValue: NullValue;
   /** Whether the declared columns go by position although there is a header. */
   readonly enforceSchema?: boolean | undefined;
   /** A stated single-byte encoding, unless the files are transcoded. */
@@ -44,15 +46,19 @@ export async function sampleCsv(
   const [{ description, path } = { description: undefined, path: "" }] = samples;
   if (description === undefined) return known;
   const { sep } = description.quoting;
-  const find = (columns: readonly SampledColumn[]) => findFormats(columns, sep, settings, new Map(known.formats));
+  // The text that a program has written says nothing about its numbers.
+  const areParts = files.every(isPartFile);
+  const counts = ({ kind }: SampledColumn) => !areParts || kind !== undefined;
+  const find = (columns: readonly SampledColumn[]) =>
+    findFormats(columns.filter(counts), sep, settings, new Map(known.formats));
   let columns = valuesOf(samples, settings, declared, FIRST_RECORDS);
-  const unusual = sep === "," ? /\d,\d{3}[.\d]*\)?"|\p{Sc}/u : /\d,\d|\p{Sc}/u;
+  const unusual = sep === "," ? /\d,\d[.\d]*\)?"|\p{Sc}/u : /\d,\d|\p{Sc}/u;
   const isUndecided = columns.some(({ kind, values }) => kind !== undefined && values.length === 0);
   if (isUndecided || find(columns).size > 0 || samples.some(({ rows }) => unusual.test(rows)))
     columns = valuesOf(samples, settings, declared, Number.POSITIVE_INFINITY);
   const findings = find(columns);
   const withPoints = new Set(known.withPoints);
-  for (const { name, kind, values } of sep === "," || settings.decimal !== undefined ? [] : columns) {
+  for (const { name, kind, values } of settings.decimal === undefined ? columns : []) {
     if (kind !== "number") continue;
     const finding = findings.get(name);
     // A decimal comma would turn the next 1.234 of this column into 1234.
@@ -62,7 +68,7 @@ export async function sampleCsv(
   }
   const formats = columns.flatMap(({ name, kind, values }): CsvFindings["formats"] => {
     const stated = kind === "date" ? statedFormat(values, settings) : undefined;
-    const finding = stated === undefined ? findings.get(name) : { format: stated };
+    const finding: Finding | undefined = stated === undefined ? findings.get(name) : { format: stated };
     if (kind === undefined || finding === undefined) return [];
     if (finding.doubt === undefined) return [[name, finding.format]];
     throw new VolleyError("INVALID_DATA", `${path}, column ${showValue(name)}: ${finding.doubt}`, {
@@ -143,16 +149,18 @@ function valuesOf(
     const names = header && !enforceSchema ? description.names : declared.map(({ name }) => name);
     for (const name of names) nameToValues.set(name, nameToValues.get(name) ?? new Set());
     const sets = names.map((name) => nameToValues.get(name) as Set<string>);
-    for (const { fields, line } of csvRecords(rows, description.quoting)) {
+    for (const record of csvRecords(rows, description.quoting)) {
+      const { fields, line } = record;
       if (line > recordsMax) break;
-      if (fields.length === sets.length) for (const [at, field] of fields.entries()) sets[at]?.add(field);
+      if (hasFieldCount(record, sets.length)) for (const [at, field] of fields.entries()) sets[at]?.add(field);
     }
   }
+  const nulls = new Set(nullTexts(nullValue));
   const nameToKind = new Map(declared.map(({ name, kind }) => [name, kind === "other" ? undefined : kind]));
   const textNames = new Set(declared.flatMap(({ name, kind }) => (kind === undefined ? name : [])));
   return Array.from(nameToValues, ([name, values]) => ({
     name,
-    values: [...values].filter((value) => value !== nullValue && value !== ""),
+    values: [...values].filter((value) => !nulls.has(value) && value.trim() !== ""),
     kind: nameToKind.get(name),
     isText: textNames.has(name),
   }));

@@ -2,12 +2,13 @@
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
+import { type CsvRecord, hasFieldCount, isBlankLine } from "./csv-records.js";
 import { isEmptyRow, type ReadRecords, SEARCHED_RECORDS } from "./leading-records.js";
 
 type Row = ReturnType<ReadRecords>[number];
 
 const isNumber = (field = "") => /^[\s\p{Sc}(+-]*\d[\d\s.,:/)\p{Sc}-]*$/u.test(field);
-const hasNumber = ({ fields }: Row) => fields.some(isNumber);
+const hasNumber = ({ fields }: CsvRecord) => fields.some(isNumber);
 const filledCount = ({ fields }: Row) => fields.filter((field) => field !== "").length;
 
 /**
@@ -69,4 +70,21 @@ function titleError({ text }: Row, skip: number, path: string): VolleyError {
     `${path} seems to have a title above the header: ${showValue(text)}. To read the table below it, pass skip: ${skip}. ` +
     "If that line is the header, pass skip: 0";
   return new VolleyError("INVALID_DATA", message, { details: { path } });
+}
+
+/** The advice for a record with another number of fields than the header. @internal */
+export const LAYOUT_ADVICE =
+  "If that line is above the header or below the rows, pass skip or footer. Otherwise, check the option sep, and quote the fields that contain it.";
+
+/** `records` are the first ones of a file, from its header on and with blank lines. `row` is the header's, from 0. @internal */
+export function layoutAdvice(records: readonly CsvRecord[], row: number): string {
+  const [header] = records;
+  const last = records.findLast((record) => !isBlankLine(record));
+  const width = last?.fields.length ?? 0;
+  if (header === undefined || last === undefined || hasFieldCount(last, header.fields.length)) return LAYOUT_ADVICE;
+  const above = records.findLastIndex((record) => !isBlankLine(record) && record.fields.length !== width);
+  const at = records.findIndex((record, index) => index > above && !isBlankLine(record));
+  const later = records[at] as CsvRecord;
+  if (later === last || hasNumber(later)) return LAYOUT_ADVICE;
+  return `The rows fit the later line ${showValue(later.text)}. If that is the header, pass skip: ${row + at}.`;
 }

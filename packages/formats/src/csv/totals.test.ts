@@ -9,6 +9,7 @@ it.each([
   [`${AMOUNTS}Gesamtsumme;15,50;\r\n;;\r\n`, true],
   [`${AMOUNTS}Total EUR;15,51;`, true],
   [`${AMOUNTS}Total;15,60;`, false],
+  [`${AMOUNTS}Transactions Total;15,50;`, true],
   ["a;7\nSum:;7\n", true],
   ["Total;1\nb;2\nTotal;3\n", false],
   [`${FIRMS}3;Total;70`, false],

@@ -1,59 +1,127 @@
-/** Recognizes a last record that has the totals of the others, which a job would count twice. */
+/** Recognizes a record near the end that has the totals of the others, which a job would count twice. */
 
 import { VolleyError } from "volley";
-import type { InputFile } from "volley/extend";
-import { type OpenText, showValue } from "volley/internal";
+import { type InputFile, readFile, readFileRange } from "volley/extend";
+import { type OpenText, openText, showValue } from "volley/internal";
 import { isPartFile } from "../read/open-range.js";
-import { csvRecords } from "./csv-records.js";
+import { type CsvRecord, csvRecords, isBlankLine } from "./csv-records.js";
 import type { CsvDescription, DeclaredColumn } from "./describe-csv.js";
 import { keptLength } from "./footer.js";
 import { decodeBytes, isEmptyRow } from "./leading-records.js";
 import { numberParser } from "./number-formats.js";
 
-/** Only a file of at most this size is checked. */
-const CHECKED_BYTES_MAX = 1 << 20;
+/** The sums are checked only in a smaller file. Of a larger one, this much is the sample. */
+const SAMPLE_BYTES = 1 << 20;
+const TAIL_BYTES = 1 << 16;
+/** Notes may follow the totals. */
+const SEARCHED_RECORDS = 5;
 const LABEL = /^\s*(grand\s+)?(totals?|sum|summe|gesamt)\s*:?\s*$/i;
-/** Such as "Total EUR" or "Gesamtsumme". It may also be a name, so it counts only beside a sum of several numbers. */
-const LONGER_LABEL = /^\s*(grand\s+)?(total[es]?|totaal|sum|summe|gesamt(summe|betrag|ergebnis)?|insgesamt)\b/i;
-const MAY_HAVE_LABEL = /tota|sum|gesamt/i;
+/** A longer label, such as "Total EUR", may also be a name, so it counts only beside a sum of several numbers. */
+const WORD = /\b(total[es]?|totaal|sum|summe|gesamt(summe|betrag|ergebnis)?|insgesamt)\b/i;
 const PARSERS = ([".", ","] as const).map((decimal) => numberParser({ decimal, currency: null }));
 
+/** Passes on the chunks of a file up to its end. @internal */
+export type CheckChunks = (chunks: Iterable<Uint8Array>) => Iterable<Uint8Array>;
+
+/** @internal */
+export const UNCHECKED: CheckChunks = (chunks) => chunks;
+
+interface TotalsOptions {
+  /** The declared columns, if the reader skips bad records. A label in one that is not text makes such a record. */
+  readonly rejected?: readonly DeclaredColumn[] | undefined;
+  /** Whether the check must end before the first row is read. */
+  readonly isEager?: boolean;
+}
+
 /**
- * @param rejected the declared columns, if the reader skips bad records. A label in one that is not text makes such a record.
+ * The end of a large file that is compressed, converted or sent only in sequence is known only once it has been read. The reader must therefore pass
+ * its chunks through the result, which then does the check.
+ *
  * @throws INVALID_DATA
  * @internal
  */
 export function refuseTotals(
   text: OpenText,
   file: InputFile,
-  { quoting, dataStart, names }: CsvDescription,
-  rejected: readonly DeclaredColumn[] = [],
-): void {
-  if (file.size >= CHECKED_BYTES_MAX || isPartFile(file)) return;
-  const isAsStored = !text.isTranscoded && (file.codec ?? file.encoding) === undefined;
-  const all = text.bytes.first(isAsStored ? file.size : CHECKED_BYTES_MAX);
-  const rows = all.subarray(dataStart);
-  const lastLine = rows.subarray(keptLength(rows, { lines: 1, sep: quoting.sep }));
-  if (all.length === CHECKED_BYTES_MAX || !MAY_HAVE_LABEL.test(lastLine.toString("latin1"))) return;
-  const records = [...csvRecords(decodeBytes(rows, text), quoting)].filter((record) => !isEmptyRow(record));
-  const last = records.pop();
-  const label = last?.fields.find((field) => LONGER_LABEL.test(field));
-  if (last === undefined || label === undefined) return;
-  if (records.some(({ fields }) => fields.some((field) => field === label || LABEL.test(field)))) return;
-  const labelAt = last.fields.indexOf(label);
-  if (rejected.some(({ name, kind }) => name === names[labelAt] && kind !== undefined)) return;
-  const totals = [...last.fields.entries()].filter(([, field]) => /\d/.test(field));
-  const columnOf = (at: number) => records.map(({ fields }) => fields[at] ?? "");
+  description: CsvDescription,
+  { rejected = [], isEager = false }: TotalsOptions = {},
+): CheckChunks {
+  if (isPartFile(file)) return UNCHECKED;
+  const { quoting, dataStart, names } = description;
+  const isAsStored = !text.isTranscoded && (file.codec ?? file.encoding) === undefined && file.isSequential !== true;
+  const recordsOf = (bytes: Buffer) =>
+    [...csvRecords(decodeBytes(bytes, text), quoting)].filter((record) => !isEmptyRow(record) && !isBlankLine(record));
+  const readStart = () => text.bytes.first(isAsStored ? Math.min(file.size, SAMPLE_BYTES) : SAMPLE_BYTES);
+  const start = isAsStored && file.size >= SAMPLE_BYTES ? undefined : readStart();
+  const isWhole = start !== undefined && start.length < SAMPLE_BYTES;
+  // The reader may overwrite the start's buffer before the end is known.
+  const rows = start && (isWhole ? start.subarray(dataStart) : Buffer.from(start.subarray(dataStart)));
+
+  function check(tail: Buffer): void {
+    const lastLines = tail.subarray(keptLength(tail, { lines: SEARCHED_RECORDS, sep: quoting.sep }));
+    if (!WORD.test(lastLines.toString("latin1"))) return;
+    const sample = recordsOf(rows ?? readStart().subarray(dataStart));
+    const last = (isWhole ? sample : recordsOf(lastLines)).slice(-SEARCHED_RECORDS);
+    const at = last.findIndex((record, index) => {
+      const labelAt = record.fields.findIndex((field) => WORD.test(field));
+      if (labelAt < 0 || rejected.some(({ name, kind }) => name === names[labelAt] && kind !== undefined)) return false;
+      return isWhole
+        ? hasSums(record, labelAt, sample.slice(0, index - last.length))
+        : standsApart(record, labelAt, sample);
+    });
+    if (at >= 0) throw totalsError(file, last.slice(at));
+  }
+
+  if (isWhole) check(rows as Buffer);
+  else if (isAsStored) check(Buffer.from(readFileRange(file, file.size - TAIL_BYTES, TAIL_BYTES)));
+  else if (isEager) for (const _ of withTail(openText(readFile(file), file.path).bytes.chunks(), check));
+  else return (chunks) => withTail(chunks, check);
+  return UNCHECKED;
+}
+
+function* withTail(chunks: Iterable<Uint8Array>, onTail: (tail: Buffer) => void): Generator<Uint8Array> {
+  let tail = Buffer.alloc(0);
+  for (const chunk of chunks) {
+    tail = Buffer.concat([tail, chunk.subarray(-TAIL_BYTES)]).subarray(-TAIL_BYTES);
+    yield chunk;
+  }
+  onTail(tail);
+}
+
+/** `footer` begins with the totals. The option counts its lines. */
+function totalsError({ path }: InputFile, footer: readonly CsvRecord[]): VolleyError {
+  const lines = footer.flatMap(({ text }) => text.split(/[\r\n]+/)).length;
+  const message = `${path} ends with a row of totals: ${showValue(footer[0]?.text)}. To leave it out, pass footer: ${lines}. To read it as a row, pass footer: 0`;
+  return new VolleyError("INVALID_DATA", message, { details: { path } });
+}
+
+/** Whether a record with a label that is new has sums of the records above it. */
+function hasSums({ fields }: CsvRecord, labelAt: number, above: readonly CsvRecord[]): boolean {
+  const label = fields[labelAt] as string;
+  if (above.some((record) => record.fields.some((field) => field === label || LABEL.test(field)))) return false;
+  const totals = [...fields.entries()].filter(([, field]) => /\d/.test(field));
+  const columnOf = (at: number) => above.map((record) => record.fields[at] ?? "");
   const sums = totals.filter(([at, total]) => isSum(total, columnOf(at)));
   const hasOnlySums = LABEL.test(label) && sums.length > 0 && sums.length === totals.length;
   // Beside a sum, the row may have a balance, a date or an average.
-  const addsSeveral = sums.some(([at]) => isSumOfSeveral(columnOf(at), last.fields[at] as string));
-  if (!hasOnlySums && !addsSeveral) return;
-  throw new VolleyError(
-    "INVALID_DATA",
-    `${file.path} ends with a row of totals: ${showValue(last.text)}. To leave it out, pass footer: 1. To read it as a row, pass footer: 0`,
-    { details: { path: file.path } },
-  );
+  return hasOnlySums || sums.some(([at, total]) => isSumOfSeveral(columnOf(at), total));
+}
+
+/** Whether a record has a number, a word that no sampled one has, and other columns of text that are all empty. */
+function standsApart({ fields }: CsvRecord, labelAt: number, sample: readonly CsvRecord[]): boolean {
+  const word = new RegExp(`\\b${WORD.exec(fields[labelAt] as string)?.[0]}\\b`, "i");
+  if (!fields.some(isNumber) || sample.some(({ text }) => word.test(text))) return false;
+  // Most values of a column of text are no numbers, whereas a column of numbers may have a placeholder.
+  const isText = (at: number) => {
+    const values = sample.map((record) => record.fields[at] ?? "").filter((value) => value !== "");
+    return 2 * values.filter(isNumber).length < values.length;
+  };
+  const others = fields.filter((_, at) => at !== labelAt && isText(at));
+  return others.length > 0 && others.every((field) => field.trim() === "");
+}
+
+function isNumber(text: string): boolean {
+  return PARSERS.some((parse) => parse(text) !== undefined);
 }
 
 /** Small whole numbers may add up without being a total: in a column of ids, 3 follows 1 and 2. */

@@ -50,7 +50,7 @@ export function restOfFile(file: InputFile): FileRange {
   return { file, start, length: size - start };
 }
 
-/** Whether a file is named like those that Volley, Spark and Hadoop write, which have nothing but records. */
+/** Whether a file is named like those that Volley, Spark and Hadoop write, which have nothing but records. @internal */
 export function isPartFile({ path }: InputFile): boolean {
   return /[/\\]part-[^/\\]*$/.test(path);
 }

@@ -1,10 +1,10 @@
 /**
- * Follows the columns that a CSV file writes in its own way through DuckDB's bound plan. A column that stays text because it
- * can be read in two ways must not be ordered, and one that has been converted cannot give a text function the file's text.
+ * Follows the columns that a CSV file writes in its own way through DuckDB's bound plan. A column that stays text although it
+ * may be numbers or dates must not be ordered, and one that has been converted cannot give a text function the file's text.
  */
 
 import { valueParser } from "volley/formats";
-import { GENERATED_PREFIX } from "../base/sql-text.js";
+import { GENERATED_PREFIX, PATTERN_MARK } from "../base/sql-text.js";
 import { findAll } from "../logical/syntax-tree.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { BoundExpression } from "./zone-casts.js";
@@ -15,6 +15,7 @@ export const MARK = `${GENERATED_PREFIX}written_`;
 interface Expression extends BoundExpression {
   readonly index?: number;
   readonly children?: readonly Expression[];
+  readonly case_checks?: readonly { readonly when_expr: Expression; readonly then_expr: Expression }[];
   readonly qname?: { readonly path: readonly string[] };
 }
 
@@ -43,6 +44,8 @@ export interface WrittenUses {
   readonly ordered: ReadonlySet<TableColumn>;
   /** The converted columns that are used as text. */
   readonly asText: ReadonlySet<TableColumn>;
+  /** The converted columns whose format the query states, as in `toDate(c, pattern)`. */
+  readonly withPattern: ReadonlySet<TableColumn>;
   /** The marked column that each column of the result is. */
   readonly result: Outputs["columns"];
 }
@@ -57,13 +60,14 @@ export function writtenUses(plan: object, marked: readonly TableColumn[]): Writt
   const finder = new UseFinder(marked);
   const [root] = (plan as { plans: Operator[] }).plans;
   const result = root === undefined ? [] : finder.visit(root).columns;
-  return { result, ordered: finder.ordered, asText: finder.asText };
+  return { result, ordered: finder.ordered, asText: finder.asText, withPattern: finder.withPattern };
 }
 
 /** Follows the marked columns up through a plan, in which an expression refers to its input by position. */
 class UseFinder {
   readonly ordered = new Set<TableColumn>();
   readonly asText = new Set<TableColumn>();
+  readonly withPattern = new Set<TableColumn>();
   readonly #marked: readonly TableColumn[];
   readonly #commonTables = new Map<number | undefined, Outputs>();
 
@@ -109,6 +113,8 @@ class UseFinder {
       this.#order(key.expression, input);
     for (const expression of findAll(parts, (node): node is Expression => "expression_class" in node)) {
       for (const operand of orderedOperands(expression)) this.#order(operand, input);
+      const parsed = this.#columnOf(patternOperand(expression), input);
+      if (parsed?.written?.format !== undefined) this.withPattern.add(parsed);
       for (const operand of expression.children ?? []) {
         const column = this.#columnOf(operand, input);
         if (column !== undefined && treatsAsText(expression, column)) this.asText.add(column);
@@ -132,6 +138,11 @@ function orderedOperands({ type, qname, children = [] }: Expression): readonly E
   const name = qname?.path.at(-1) ?? "";
   if (ORDERS.test(type) || ORDERING_FUNCTIONS.test(name)) return children;
   return ORDERING_BY.test(name) ? children.slice(1, 2) : [];
+}
+
+/** Returns the operand of `withPattern` in spark/functions/time.ts. */
+function patternOperand({ case_checks: [check] = [] }: Expression): Expression | undefined {
+  return check?.when_expr.children?.[0]?.value?.value === PATTERN_MARK ? check.then_expr : undefined;
 }
 
 /** Whether an expression casts a converted column to text, or compares it with a value as the file writes it, such as '1,5'. */

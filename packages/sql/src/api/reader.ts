@@ -100,8 +100,8 @@ export interface CsvOptions extends TextOptions, CsvLayoutOptions {
   readonly quote?: string | undefined;
   /** The character before a quote inside a quoted field. The default is the quote. With any other, files are not split. */
   readonly escape?: string | undefined;
-  /** The text of a null value. The default is the empty field. */
-  readonly nullValue?: string | undefined;
+  /** The text of a null value, or a list of such texts. The default is the empty field. In numbers and dates, a blank field is always null. */
+  readonly nullValue?: string | readonly string[] | undefined;
   /**
    * What an empty text field is if it is not `nullValue`, because it is quoted or `nullValue` is another text. The default is
    * the empty string, with a warning if the start of the first file has one that Spark would read as null.
@@ -240,7 +240,11 @@ export class DataFrameReader {
       throw new VolleyError("INVALID_ARGUMENT", `${method}: enforceSchema needs a schema of type names`);
     const characters = csvCharacters(options, method);
     // The characters become part of SQL text.
-    if (Object.values(characters).some((text) => text.includes("\0")))
+    if (
+      Object.values(characters)
+        .flat()
+        .some((text) => text.includes("\0"))
+    )
       throw invalidArgument(method, "options without the character NUL", characters);
     const { skip, footer, decimal, dateFormat, timestampFormat } = options;
     const { emptyValue, ...others } = options;

@@ -93,3 +93,6 @@ export function displayedText(value: string): string {
 
 /** The column that stands for Spark's function of this name. See api/file-names.ts. */
 export const FILE_NAME_ID = "input_file_name()";
+
+/** The constant by which a plan shows that a query has stated the pattern of a value that is already a date. */
+export const PATTERN_MARK = `${GENERATED_PREFIX}pattern`;

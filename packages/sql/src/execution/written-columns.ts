@@ -25,7 +25,7 @@ interface Bound<T> {
  * Calls `bind` with new builders until the query has the text of those converted columns that it uses as text. Returns the
  * last result, and the marked column that each column of `node` is.
  *
- * @throws SQL_ANALYSIS if the query orders a column that can be read in two ways, or cannot get the text of a column
+ * @throws SQL_ANALYSIS if the query orders text that sorts otherwise than its values, or cannot get the text of a column
  */
 export async function bindWrittenColumns<T>(
   node: QueryNode,
@@ -61,6 +61,15 @@ export async function bindWrittenColumns<T>(
     }
     throw withAdvice(error, marked);
   });
+  const withPattern = [...(bound.uses?.withPattern ?? [])].filter(
+    ({ written }) => !textColumns.has(written?.key ?? ""),
+  );
+  if (withPattern.length > 0) {
+    // If the query also needs the date, a pattern leaves that as it is.
+    const [trial] = await Promise.allSettled([retry(withPattern)]);
+    if (trial.status === "fulfilled" && !trial.value.uses?.ordered.size) bound = trial.value;
+    else for (const key of keysOf(withPattern)) textColumns.delete(key);
+  }
   while (bound.uses !== undefined && bound.uses.asText.size > 0) {
     const columns = [...bound.uses.asText];
     const refusal = new VolleyError("SQL_ANALYSIS", columns.map(conversionAdvice).join("\n"));

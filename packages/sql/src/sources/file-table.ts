@@ -15,7 +15,7 @@ import type { FileDescription, FileFormat } from "./file-format.js";
 import { checkPartitionColumn, inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
 import { enlargedSplitBytes, MIN_SPLIT_BYTES, splitBytes, totalBytes } from "./split-size.js";
 import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } from "./table.js";
-import { withWrittenColumns } from "./written-columns.js";
+import { refuseTwoReadings, withWrittenColumns } from "./written-columns.js";
 
 /** A split has at most about this many files, however small they are. */
 const FILES_PER_SPLIT = 200;
@@ -112,6 +112,7 @@ export class FileSource {
           listing.skip !== undefined ||
           isInferredJson(listing) ||
           hasCompressed(listing.files) ||
+          listing.columns.some(({ written }) => written?.twoReadings !== undefined) ||
           (listing.description.layout.format !== "parquet" && listing.columns.length > NARROW_COLUMNS_MAX) ||
           listing.description.mayBeLegacy === true,
         scan: async (bindings, requests) =>
@@ -205,6 +206,7 @@ export class FileSource {
     action: Action,
   ) {
     const { selected } = spec;
+    if (!action.isDryRun) refuseTwoReadings(selected, listed[0]);
     const source = scanSource({
       format: this.#format,
       paths: this.#paths,

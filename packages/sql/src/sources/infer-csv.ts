@@ -6,10 +6,14 @@ import {
   type CsvFindings,
   type CsvRecord,
   csvRecords,
+  type Finding,
   findFormats,
   hasFieldCount,
   hasTime,
-  LAYOUT_ADVICE,
+  isBlankLine,
+  isPartFile,
+  layoutAdvice,
+  nullTexts,
   type ValueFormat,
   valueParser,
 } from "volley/formats";
@@ -32,6 +36,15 @@ interface CsvInference extends Pick<CsvLayout, "header" | "nullValue" | "formats
   readonly numFiles: number;
 }
 
+interface SampledColumn {
+  readonly name: string;
+  /** Its distinct values that are neither null nor blank. */
+  readonly values: readonly string[];
+  /** Returns all its cells with those values. */
+  filled(): string[];
+}
+
+const ADVISED_RECORDS = 200;
 const CAST_ADVICE = "To compare the values as numbers, cast them or pass a schema";
 
 /** @throws FILE_DAMAGED for an irregular record, unless those are to be skipped */
@@ -40,8 +53,38 @@ export async function inferCsvColumns(
   settings: CsvInference,
   action: Action,
 ): Promise<{ columns: TableColumn[]; findings: CsvFindings }> {
+  const { sampled, firstLayout, areParts, numWholeFiles } = await sampleColumns(samples, settings);
+  const isSepFound = firstLayout.isSepFound;
+  if (settings.keepsText)
+    return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: { formats: [], isSepFound } };
+  // Programs write plain numbers and ISO 8601, so any other value of theirs is text.
+  const candidates = areParts && settings.options.decimal === undefined ? [] : sampled;
+  const found = findFormats(candidates, firstLayout.quoting.sep, settings.options);
+  const columns: TableColumn[] = [];
+  const formats: [string, ValueFormat][] = [];
+  for (const each of sampled) {
+    const finding = areParts && typeof found.get(each.name)?.format === "string" ? undefined : found.get(each.name);
+    const format = finding?.doubt === undefined ? finding?.format : undefined;
+    const formatted =
+      format !== undefined && !isStated(format, settings) && formattedColumn(each.name, each.values, format);
+    if (formatted) formats.push([each.name, format]);
+    columns.push(formatted || (await plainColumn(each, finding, settings, action)));
+  }
+  const empty = sampled.filter(({ values }) => values.length === 0).map(({ name }) => name);
+  if (empty.length > 0 && numWholeFiles < settings.numFiles)
+    warn(
+      action,
+      "SCHEMA_GUESSED",
+      `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
+    );
+  return { columns, findings: { formats, isSepFound } };
+}
+
+async function sampleColumns(samples: AsyncIterable<Sample<CsvDescription>>, settings: CsvInference) {
   // The first file decides the columns. A scan rejects a file that has others.
-  let keyToColumn: Map<string, { name: string; values: Set<string> }> | undefined;
+  let keyToColumn: Map<string, { name: string; cells: string[] }> | undefined;
+  let areParts = true;
+  const nulls = new Set(nullTexts(settings.nullValue));
   let firstLayout: CsvDescription | undefined;
   let numWholeFiles = 0;
   for await (const sample of samples) {
@@ -55,43 +98,33 @@ export async function inferCsvColumns(
         `${sample.file.path} has ${layout.names.length} columns, but a DataFrame has at most ${COLUMNS_MAX}. Pass a schema, which names the columns to read, or use csvFile`,
       );
     firstLayout ??= layout;
-    keyToColumn ??= new Map(layout.names.map((name) => [name.toLowerCase(), { name, values: new Set() }]));
-    const sets = layout.names.map((name) => keyToColumn?.get(name.toLowerCase())?.values);
+    areParts &&= isPartFile(sample.file);
+    keyToColumn ??= new Map(layout.names.map((name) => [name.toLowerCase(), { name, cells: [] }]));
+    const lists = layout.names.map((name) => keyToColumn?.get(name.toLowerCase())?.cells);
     for (const { fields } of records.slice(settings.header ? 1 : 0)) {
-      for (let at = 0; at < sets.length; at++) sets[at]?.add(fields[at] ?? settings.nullValue);
+      for (let at = 0; at < lists.length; at++) lists[at]?.push(fields[at] as string);
     }
   }
   if (keyToColumn === undefined || firstLayout === undefined)
     throw new VolleyError("FILE_NOT_FOUND", "the CSV files have no data from which to infer the columns");
-  const sampled = Array.from(keyToColumn.values(), ({ name, values }) => {
-    values.delete(settings.nullValue);
-    return { name, values: [...values], kind: undefined };
+  const isFilled = (cell: string) => !nulls.has(cell) && !/^ *$/.test(cell);
+  const sampled = Array.from(keyToColumn.values(), ({ name, cells }) => {
+    return {
+      name,
+      values: [...new Set(cells)].filter(isFilled),
+      kind: undefined,
+      filled: () => cells.filter(isFilled),
+    };
   });
-  const isSepFound = firstLayout.isSepFound;
-  if (settings.keepsText)
-    return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: { formats: [], isSepFound } };
-  const found = findFormats(sampled, firstLayout.quoting.sep, settings.options);
-  const columns: TableColumn[] = [];
-  const formats: [string, ValueFormat][] = [];
-  for (const { name, values } of sampled) {
-    const finding = found.get(name);
-    const format = finding?.doubt === undefined ? finding?.format : undefined;
-    const formatted = format !== undefined && !isStated(format, settings) && formattedColumn(name, values, format);
-    if (formatted) formats.push([name, format]);
-    columns.push(formatted || (await plainColumn(name, values, finding?.doubt, settings, action)));
-  }
-  const empty = sampled.filter(({ values }) => values.length === 0).map(({ name }) => name);
-  if (empty.length > 0 && numWholeFiles < settings.numFiles)
-    warn(
-      action,
-      "SCHEMA_GUESSED",
-      `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
-    );
-  return { columns, findings: { formats, isSepFound } };
+  return { sampled, firstLayout, areParts, numWholeFiles };
+}
+
+function dateTypeOf(format: string): "TIMESTAMP" | "DATE" {
+  return hasTime(format) ? "TIMESTAMP" : "DATE";
 }
 
 function isStated(format: ValueFormat, { formats }: CsvInference): boolean {
-  return typeof format === "string" && formats[hasTime(format) ? "TIMESTAMP" : "DATE"] !== undefined;
+  return typeof format === "string" && formats[dateTypeOf(format)] !== undefined;
 }
 
 /** Returns undefined if the values would stay text even as plain numbers, like ids with a leading zero. */
@@ -105,24 +138,28 @@ function formattedColumn(name: string, values: readonly string[], format: ValueF
   return plain.every((text, at) => text === values[at]) ? { name, type } : { name, type, written: { format } };
 }
 
-/** Leaves out 12 if there is also 12.0. */
-function withoutWholeTwins(numbers: readonly string[]): string[] {
-  const all = new Set(numbers);
-  return numbers.filter((text) => !all.has(`${text}.0`));
+/** Keeps only the longest of 12, 12.0 and 12.00, which are one number and no versions. */
+function withoutWholeTwins(values: readonly string[]): string[] {
+  if (!values.some((text) => text.includes(".0"))) return [...values];
+  const byLength = values.toSorted((a, b) => a.length - b.length);
+  return [...new Map(byLength.map((text) => [text.replace(/^(-?\d+)\.0+$/, "$1"), text])).values()];
 }
 
 async function plainColumn(
-  name: string,
-  values: string[],
-  doubt: string | undefined,
+  { name, values, filled }: SampledColumn,
+  finding: Finding | undefined,
   settings: CsvInference,
   action: Action,
 ): Promise<TableColumn> {
-  const type = await columnType(name, values, settings, action);
+  const type = await columnType(name, withoutWholeTwins(values), settings, action);
   // A stated format of dates has ended the doubt.
-  if (doubt !== undefined && !/^(DATE|TIMESTAMP)/.test(type.id)) return { name, type: TEXT, written: { doubt } };
-  const misordered = type === TEXT ? misorderedText(values) : undefined;
-  return misordered === undefined ? { name, type } : { name, type, written: { doubt: misordered } };
+  if (finding?.doubt !== undefined && !/^(DATE|TIMESTAMP)/.test(type.id)) {
+    const { format, doubt } = finding;
+    const id = typeof format === "string" ? dateTypeOf(format) : "DOUBLE";
+    return { name, type: scalarType(id), written: { format, twoReadings: doubt } };
+  }
+  const doubt = type === TEXT ? misorderedText(filled(), nullTexts(settings.nullValue)) : undefined;
+  return doubt === undefined ? { name, type } : { name, type, written: { doubt } };
 }
 
 async function columnType(name: string, values: string[], { formats }: CsvInference, action: Action): Promise<SqlType> {
@@ -169,25 +206,27 @@ function regularRecords(
   for (const found of csvRecords(text, layout.quoting)) {
     const record = above === 0 ? found : { ...found, line: above + found.line };
     if (records.length > rowsMax) break;
-    if (record.text === "") continue;
     const [first = record] = records;
-    const problem = irregularity(record, first);
+    const numFields = settings.header ? layout.names.length : first.fields.length;
+    if (record.text === "" || (isBlankLine(record) && (numFields > 1 || record === first))) continue;
+    const problem = irregularity(record, first, numFields);
     if (problem === undefined) records.push(record);
     else if (settings.badRecords === undefined || record === first) {
-      const message = `${path}, line ${record.line}: ${showValue(record.text.split("\n")[0])} ${problem}`;
+      const leading = csvRecords(text, layout.quoting).take(ADVISED_RECORDS).toArray();
+      const advice = record.hasStrayQuote ? "" : ` ${layoutAdvice(leading, layout.first?.row ?? 0)} ${SKIP_ADVICE}`;
+      const message = `${path}, line ${record.line}: ${showValue(record.text.split("\n")[0])} ${problem}${advice}`;
       throw new VolleyError("FILE_DAMAGED", message, { details: { path } });
     }
   }
   return records;
 }
 
-function irregularity(record: CsvRecord, first: CsvRecord): string | undefined {
+function irregularity(record: CsvRecord, first: CsvRecord, expected: number): string | undefined {
   if (record.hasStrayQuote)
     return (
       `has a quote that is not closed at the end of its field. To read quotes as text, pass quote: "". ` +
       `If a backslash precedes the quotes inside fields, pass escape: "\\\\"`
     );
-  const expected = first.fields.length;
   if (hasFieldCount(record, expected)) return undefined;
-  return `has ${record.fields.length} fields, but line ${first.line} has ${expected}. ${LAYOUT_ADVICE} ${SKIP_ADVICE}`;
+  return `has ${record.fields.length} fields, but line ${first.line} has ${expected}.`;
 }

@@ -1,59 +1,133 @@
-/** Notices an inferred column that stays text, although it has amounts or dates that sort in another order. */
+/** Notices an inferred column that stays text, although most of it is numbers or dates that sort in another order. */
 
 import { dateFormatsOf, valueParser } from "volley/formats";
-import { showValue } from "volley/internal";
+import { parseIsoDate, showValue } from "volley/internal";
 
-/** A number with a unit, such as 12% or 3 kg, or with one of several currencies. */
-const QUANTITY = /^\p{Sc}? ?(-?\d+(?:[.,]\d+)?) ?(?:[%\p{Sc}]| [\p{L}\u00b0]{1,3})?$/u;
+/** A number with a unit, such as 12% or 3 kg. */
+const WITH_UNIT = /^(.*\d) ?(?:%| [\p{L}\u00b0]{1,3})$/u;
 /** The accounting format of a spreadsheet shows zero as a hyphen beside the currency. */
 const PLACEHOLDER = /^(#.*|n\/?a|null|none|nan|-?inf|\\N|[?.]|[\s\p{Sc}]*-[\s\p{Sc}]*)$/iu;
-const AMOUNT_PARSERS = ([".", ","] as const).map((decimal) => valueParser({ decimal, currency: null }));
+const SHORT_YEAR = /^(\d\d?([ ./-])\w+\2)(\d\d)$/;
+/** Finding the formats of a date is slow, and a column has few. */
+const FORMAT_SEARCHES_MAX = 8;
+const LISTED_PLACEHOLDERS_MAX = 5;
 
-/** Says why a column is text, if the order of that text is seen to be another than that of its values. */
-export function misorderedText(values: readonly string[]): string | undefined {
-  const placeholder = values.find((value) => PLACEHOLDER.test(value));
-  const strings = values.filter((value) => !PLACEHOLDER.test(value));
-  const ifMissing = `If it is a missing value, pass nullValue: ${showValue(placeholder)}`;
-  // Without a placeholder or a unit, these are versions or lists.
-  const example = placeholder ?? strings.find((text) => !/^[\d.,-]*$/.test(text));
-  const amounts = example === undefined ? undefined : misordered(strings, amountOf);
-  if (amounts !== undefined)
-    return `${showValue(example)} is not a number, and ${amounts}. ${placeholder === undefined ? "Extract the number, and cast it" : ifMissing}`;
-  const dates = misordered(strings, dayReader());
-  if (dates === undefined) return undefined;
-  return placeholder === undefined
-    ? `its dates have no common format, and ${dates}. Convert them with tryToDate for each format, and coalesce`
-    : `${showValue(placeholder)} is not a date, and ${dates}. ${ifMissing}`;
-}
+/** One way to read a column. It returns what sorts like the value, or undefined for other text. */
+type Reading = (text: string) => number | string | undefined;
 
-/** Names two strings that sort otherwise than their values. Returns undefined if there are none, or if a text has no value. */
-function misordered<T>(strings: readonly string[], read: (text: string) => T | undefined): string | undefined {
-  const pairs: [text: string, value: T][] = [];
-  for (const text of strings) {
-    const value = read(text);
-    if (value === undefined) return undefined;
-    pairs.push([text, value]);
-  }
-  pairs.sort(([a], [b]) => (a < b ? -1 : 1));
-  const at = pairs.findIndex(([, value], index) => index > 0 && value < (pairs[index - 1]?.[1] as T));
-  return at < 0 ? undefined : `as text ${showValue(pairs[at]?.[0])} is greater than ${showValue(pairs[at - 1]?.[0])}`;
-}
-
-function amountOf(text: string): number | undefined {
-  const quantity = QUANTITY.exec(text)?.[1]?.replace(",", ".");
-  // Phone numbers have spaces and brackets too.
-  if (quantity === undefined && !/[.,\p{Sc}]/u.test(text)) return undefined;
-  const plain = quantity ?? AMOUNT_PARSERS.map((parse) => parse(text)).find((number) => number !== undefined);
-  return plain === undefined ? undefined : Number(plain);
-}
-
-/** Returns a function that gives the ISO text of a date's day, in the first format that fits of those that it has met. */
-function dayReader(): (text: string) => string | undefined {
-  const parsers: ReturnType<typeof valueParser>[] = [];
+const NUMBER_READINGS = ([".", ","] as const).map((decimal): Reading => {
+  const parse = valueParser({ decimal, currency: null });
   return (text) => {
-    const day = text.replace(/\s\d\d?:\d\d.{0,12}$/, "");
-    const read = () => parsers.map((parse) => parse(day)).find((iso) => iso !== undefined);
-    if (read() === undefined) parsers.unshift(...dateFormatsOf(day).map(valueParser));
-    return read();
+    // Phone numbers have spaces and brackets too.
+    const isPhoneNumber = /\d[ )]+\d|^\(\d+\)$/.test(text) && !/[.,\p{Sc}]/u.test(text);
+    const plain = isPhoneNumber ? undefined : parse(WITH_UNIT.exec(text)?.[1] ?? text);
+    return plain === undefined ? undefined : Number(plain);
   };
+});
+
+/**
+ * Says why a column is text, if the order of that text is seen to be another than that of its values.
+ *
+ * @param cells the sampled cells that are neither null nor blank
+ * @param nulls the texts of the option `nullValue`
+ */
+export function misorderedText(cells: readonly string[], nulls: readonly string[] = []): string | undefined {
+  const { placeholders = [], filled = [] } = Object.groupBy(cells, (cell) =>
+    PLACEHOLDER.test(cell) ? "placeholders" : "filled",
+  );
+  const [placeholder] = placeholders;
+  const missing = [...new Set([...nulls.filter((text) => text !== ""), ...placeholders])].slice(
+    0,
+    LISTED_PLACEHOLDERS_MAX,
+  );
+  const ifMissing = `If it is a missing value, pass nullValue: ${JSON.stringify(missing.length > 1 ? missing : missing[0])}`;
+
+  const numbers = firstMisordered(filled, NUMBER_READINGS);
+  if (numbers !== undefined) {
+    if (placeholder !== undefined)
+      return `${showValue(placeholder)} is not a number, and ${numbers.order}. ${ifMissing}`;
+    const other = numbers.unread ?? filled.find((text) => !/^[\d.,+-]*$/.test(text));
+    if (other !== undefined)
+      return `${showValue(other)} is not a number, and ${numbers.order}. Extract the number, and convert it with tryCast`;
+    return filled.some((text) => text.includes(","))
+      ? `its commas may be those of lists, and ${numbers.order}. If they are decimal marks, pass decimal: ","`
+      : `its values may be codes or versions, and ${numbers.order}. If they are numbers, cast them`;
+  }
+  const formats = dayFormatsOf(filled);
+  const dates = firstMisordered(filled, dayReadings(formats));
+  if (dates === undefined) return undefined;
+  if (placeholder !== undefined) return `${showValue(placeholder)} is not a date, and ${dates.order}. ${ifMissing}`;
+  if (dates.unread !== undefined)
+    return `${showValue(dates.unread)} is not a date, and ${dates.order}. Convert the others with tryToDate`;
+  const options = formats.flatMap(({ format, count }) =>
+    count === filled.length && !filled.some((text) => text.includes(":")) ? `dateFormat: "${format}"` : [],
+  );
+  return options.length > 0
+    ? `its years have two digits, and ${dates.order}. Pass ${options.join(" or ")}`
+    : `its dates have no common format, and ${dates.order}. Convert them with tryToDate for each format, and coalesce`;
+}
+
+/** Under the first reading that fits over half of the cells and has such a pair, names two that sort otherwise than their values. */
+function firstMisordered(
+  cells: readonly string[],
+  readings: readonly Reading[],
+): { order: string; unread: string | undefined } | undefined {
+  for (const read of readings) {
+    const pairs: [text: string, value: number | string][] = [];
+    const unread: string[] = [];
+    for (let at = 0; at < cells.length && 2 * unread.length < cells.length; at++) {
+      const text = cells[at] as string;
+      const value = /\d/.test(text) ? read(text) : undefined;
+      if (value === undefined) unread.push(text);
+      else pairs.push([text, value]);
+    }
+    if (2 * pairs.length <= cells.length) continue;
+    pairs.sort(([a], [b]) => (a < b ? -1 : Number(a > b)));
+    const at = pairs.findIndex(([, value], index) => value < (pairs[index - 1]?.[1] ?? value));
+    if (at < 0) continue;
+    return {
+      order: `as text ${showValue(pairs[at]?.[0])} is greater than ${showValue(pairs[at - 1]?.[0])}`,
+      unread: unread[0],
+    };
+  }
+  return undefined;
+}
+
+interface DayFormat {
+  readonly format: string;
+  readonly parse: ReturnType<typeof valueParser>;
+  /** The number of cells that have it. */
+  readonly count: number;
+}
+
+const dayOf = (text: string) => text.replace(/[\sT]\d\d?:\d\d.{0,16}$/, "");
+
+/** Returns the formats of the days among the cells, also with years of two digits, the most frequent first. */
+function dayFormatsOf(cells: readonly string[]): DayFormat[] {
+  const found: DayFormat[] = [];
+  const days = cells.map(dayOf).filter((day) => /\d[ ./,-]+\d\d/.test(day) || SHORT_YEAR.test(day));
+  let searches = 0;
+  for (const day of days) {
+    if (searches === FORMAT_SEARCHES_MAX) break;
+    if (parseIsoDate(day) !== undefined || found.some(({ parse }) => parse(day) !== undefined)) continue;
+    searches++;
+    const inFull = day.replace(SHORT_YEAR, (_, start, _mark, year) => `${start}20${year}`);
+    for (const full of dateFormatsOf(inFull)) {
+      const format = inFull === day ? full : full.replace("%Y", "%y");
+      const parse = valueParser(format);
+      found.push({ format, parse, count: days.filter((each) => parse(each) !== undefined).length });
+    }
+  }
+  return found.sort((a, b) => b.count - a.count);
+}
+
+/** A day is read in the most frequent format that fits. If two are equally frequent, either may be meant. */
+function dayReadings(formats: readonly DayFormat[]): Reading[] {
+  return formats
+    .filter(({ count }) => count === formats[0]?.count)
+    .map((preferred) => (text) => {
+      const day = dayOf(text);
+      if (parseIsoDate(day) !== undefined) return day;
+      return [preferred, ...formats].find(({ parse }) => parse(day) !== undefined)?.parse(day);
+    });
 }

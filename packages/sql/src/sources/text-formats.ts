@@ -10,7 +10,9 @@ import {
   describeJson,
   findingsText,
   NO_FINDINGS,
+  type NullValue,
   type NumberFormat,
+  nullTexts,
   readFileStart,
   sampleCsv,
   scanCsvRange,
@@ -32,7 +34,7 @@ export interface CsvDialect extends CsvStatement {
   readonly isHeaderAssumed?: boolean;
   readonly inferSchema?: boolean | undefined;
   readonly enforceSchema?: boolean | undefined;
-  readonly nullValue: string;
+  readonly nullValue: NullValue;
   /** Whether the user has not said what an empty field that differs from `nullValue` is. */
   readonly isEmptyAssumed?: boolean;
   readonly decimal?: NumberFormat["decimal"] | undefined;
@@ -95,12 +97,13 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
   const settings = {
     quote,
     escape: dialect.escape,
-    nullstr: nullValue,
     comment: "",
     ...(dateFormat && { dateformat: dateFormat }),
     ...(timestampFormat && { timestampformat: timestampFormat }),
   };
   const options = Object.entries(settings).map(([name, value]) => `${name} = ${quoteString(value)}`);
+  const nulls = nullTexts(nullValue);
+  options.push(`nullstr = [${nulls.map(quoteString).join(", ")}]`);
 
   return {
     name: "csv",
@@ -173,7 +176,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
         VolleyError.is(error, "INVALID_DATA") ? { layout: undefined, bytes: undefined } : Promise.reject(error),
       );
       if (layout === undefined) return;
-      if (nullValue === "" && (quote === "" || !sample.includes(quote + quote))) return;
+      if (nulls.includes("") && (quote === "" || !sample.includes(quote + quote))) return;
       const records = [...csvRecords(sample.toString(), layout.quoting)].filter(({ text }) => text !== "");
       if (header) records.shift();
       const keyToIndex = new Map(layout.names.map((name, index) => [name.toLowerCase(), index]));
@@ -182,7 +185,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
         const index = dialect.enforceSchema ? position : (byName ?? position);
         return (
           isText(each) &&
-          records.some(({ fields, quoted }) => fields[index] === "" && (nullValue !== "" || quoted.includes(index)))
+          records.some(({ fields, quoted }) => fields[index] === "" && (!nulls.includes("") || quoted.includes(index)))
         );
       });
       if (column === undefined) return;

@@ -1,5 +1,9 @@
 /** Gives a query the file's own text of the columns that it uses as text, although they have been inferred as numbers or dates. */
 
+import { VolleyError } from "volley";
+import type { InputFile } from "volley/extend";
+import { showValue, withoutSecrets } from "volley/internal";
+import type { SelectedColumn } from "../task/file-scan.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { Listing } from "./file-table.js";
 import { TEXT } from "./infer-text.js";
@@ -24,4 +28,16 @@ export function withWrittenColumns(listing: Listing, source: string, textKeys: R
     columns: listing.columns.map(marked),
     description: { ...description, layout: { ...layout, findings }, columns: description.columns.map(marked) },
   };
+}
+
+/** @throws INVALID_DATA if a scan reads the values of a column that has two readings */
+export function refuseTwoReadings(selected: readonly SelectedColumn[], firstFile: InputFile | undefined): void {
+  for (const { column, isUnused } of selected) {
+    if (isUnused === true || column.written?.twoReadings === undefined) continue;
+    const path = withoutSecrets(firstFile?.path ?? "");
+    const message = `${path}, column ${showValue(column.name)}: ${column.written.twoReadings}`;
+    throw new VolleyError("INVALID_DATA", `${message}. To get the file's text, declare it as varchar in a schema`, {
+      details: { path },
+    });
+  }
 }

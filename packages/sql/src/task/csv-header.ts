@@ -2,7 +2,14 @@
 
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
-import { type CsvDescription, normalName, warnOfRepeatedName, warnOfReplacedColumns } from "volley/formats";
+import {
+  type CsvDescription,
+  type NullValue,
+  normalName,
+  nullTexts,
+  warnOfRepeatedName,
+  warnOfReplacedColumns,
+} from "volley/formats";
 import { nearestName, showValue, warnOnce } from "volley/internal";
 import { reorderedKeys } from "volley/schema";
 import { GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
@@ -100,7 +107,7 @@ export function requireWrittenOrder(names: readonly string[], path: string): voi
 async function requireHeader(
   fields: readonly string[],
   columns: readonly Field[],
-  { formats, nullValue }: { formats: Readonly<Record<string, string | undefined>>; nullValue: string },
+  { formats, nullValue }: { formats: Readonly<Record<string, string | undefined>>; nullValue: NullValue },
   path: string,
   connection: KernelConnection,
 ): Promise<void> {
@@ -110,7 +117,7 @@ async function requireHeader(
   const tests = columns.map(({ type }, index) => {
     const field = fields[index] ?? "";
     const format = formats[type.id];
-    if (field === "" || field === nullValue) return "TRUE";
+    if (field === "" || nullTexts(nullValue).includes(field)) return "TRUE";
     const text = quoteString(field.replaceAll("\0", " "));
     return `${format === undefined ? `TRY_CAST(${text} AS ${type.sql})` : `try_strptime(${text}, ${quoteString(format)})`} IS NOT NULL`;
   });

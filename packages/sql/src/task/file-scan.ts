@@ -7,6 +7,7 @@ import {
   type CsvFindings,
   type CsvStatement,
   type DeclaredColumn,
+  type NullValue,
   type Quoting,
   warnOfReplacedColumns,
 } from "volley/formats";
@@ -63,7 +64,7 @@ export interface CsvLayout extends TextSettings {
   /** The columns of the user's schema. */
   readonly declared: readonly DeclaredColumn[] | undefined;
   readonly findings: CsvFindings;
-  readonly nullValue: string;
+  readonly nullValue: NullValue;
   /** The `strptime` formats of dates and timestamps that are not in ISO 8601, by the id of their type. */
   readonly formats: Readonly<Record<string, string | undefined>>;
   readonly header: boolean;
@@ -138,8 +139,10 @@ export interface ScanContext {
   readonly joinKeys: readonly { readonly operand: RangeOperand; test(): Promise<RangeTest> }[];
   /** Whether DuckDB may read CSV with its parallel reader, which can fail on a valid file. */
   readonly triesParallelCsv: boolean;
-  /** Whether CSV has a quoted null in a column that is not text, which needs a slower conversion. */
-  readonly hasQuotedNulls?: boolean;
+  /** Whether CSV has a blank field or a quoted null in a column that is not text, which needs a slower conversion. */
+  readonly hasOtherNulls?: boolean;
+  /** Whether CSV has lines of only spaces or with a final separator, which DuckDB reads only from a corrected copy. */
+  readonly hasLooseLines?: boolean;
   /** Whether a line of JSON is longer than DuckDB's default allows. A larger limit for all files would need too much memory. */
   readonly hasLongLines?: boolean;
   /** The parts whose bad records the task has reported. It stages them again if it repeats its query. */

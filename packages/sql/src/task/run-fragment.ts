@@ -35,7 +35,7 @@ import { type Output, runQuery } from "./outputs.js";
 import { assembleFiles, type Piece } from "./pieces.js";
 import { startProfile } from "./profile.js";
 import { firstRowPosition, resetRowPositions } from "./row-positions.js";
-import { isLongLineError, isQuotedNullError } from "./stage-text.js";
+import { isLongLineError, isLooseLineError, isOtherNullError } from "./stage-text.js";
 import { bindFunctions, type UserFunction } from "./user-functions.js";
 import type { Values } from "./vector-table.js";
 
@@ -134,37 +134,23 @@ export async function runFragment(
   }
   const hasCsv = spec.inputs.some(({ reader }) => reader.kind === "files" && reader.layout.format === "csv");
   let triesParallelCsv = spec.whole !== undefined && hasCsv;
-  let hasQuotedNulls = false;
-  let hasLongLines = false;
+  const found = { hasOtherNulls: false, hasLooseLines: false, hasLongLines: false };
   const reportedParts = new Set<SplitPart>();
   for (;;) {
     resetRowPositions();
     const scans: StagedFile[][] = [];
     try {
       if (canCacheFooters(received, connection)) await connection.configure({ parquet_metadata_cache: "true" });
-      const tables = await tablesOf(spec, received, {
-        connection,
-        scans,
-        triesParallelCsv,
-        hasQuotedNulls,
-        hasLongLines,
-        reportedParts,
-      });
+      const tables = await tablesOf(spec, received, { connection, scans, triesParallelCsv, ...found, reportedParts });
       const rows = await run(spec, withTables(tables, spec.sql), received, { connection, scans, reports });
       closeFunctions();
       return rows;
     } catch (error) {
       if (functionError !== undefined) throw functionError;
       requireUnchanged(scans.flat());
-      if (
-        !hasQuotedNulls &&
-        spec.inputs.some(({ reader }) => reader.kind === "files" && isQuotedNullError(error, reader))
-      ) {
-        hasQuotedNulls = true;
-        continue;
-      }
-      if (!hasLongLines && isLongLineError(error)) {
-        hasLongLines = true;
+      const irregularity = irregularityOf(error, spec);
+      if (irregularity !== undefined && !found[irregularity]) {
+        found[irregularity] = true;
         continue;
       }
       const damaged = await findDamagedFile(error, scans.flat(), connection);
@@ -172,6 +158,13 @@ export async function runFragment(
       triesParallelCsv = false;
     }
   }
+}
+
+/** Returns what a text file may have that DuckDB's fastest way of reading it has failed on. */
+function irregularityOf(error: unknown, { inputs }: FragmentSpec) {
+  if (inputs.some(({ reader }) => reader.kind === "files" && isOtherNullError(error, reader))) return "hasOtherNulls";
+  if (isLooseLineError(error)) return "hasLooseLines";
+  return isLongLineError(error) ? "hasLongLines" : undefined;
 }
 
 async function receive(spec: FragmentSpec, parameters: readonly unknown[]): Promise<Received> {

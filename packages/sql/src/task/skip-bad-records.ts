@@ -1,7 +1,7 @@
 /** Applies the option `badRecords` without zod: DuckDB reads a copy of the staged file that has only the good records. */
 
 import { isUtf8 } from "node:buffer";
-import { BadRecords, csvRecords, hasFieldCount, openRange, type Quoting, Rejection } from "volley/formats";
+import { BadRecords, csvRecords, hasFieldCount, isBlankLine, openRange, type Quoting, Rejection } from "volley/formats";
 import { showValue } from "volley/internal";
 import { isRecord } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName } from "../base/sql-text.js";
@@ -137,6 +137,12 @@ function encodingProblem(bytes: string): string | undefined {
   return isUtf8(Buffer.from(bytes, "latin1")) ? undefined : "it is not valid UTF-8";
 }
 
+/** Yields a CSV file with line feeds, and without the spaces of blank lines and the separators after last fields. */
+export function* correctedRecords(path: string, quoting: Quoting, numFields: number): Generator<Uint8Array> {
+  for (const records of csvTextRecords(path, quoting, numFields, false))
+    yield Buffer.from(records.map(({ text }) => `${text}\n`).join(""), "latin1");
+}
+
 function* csvTextRecords(path: string, given: Quoting, numFields: number, hasHeader: boolean): Generator<TextRecord[]> {
   const quoting = { sep: asBytes(given.sep), quote: asBytes(given.quote), escape: asBytes(given.escape) };
   let awaitsHeader = hasHeader;
@@ -149,7 +155,9 @@ function* csvTextRecords(path: string, given: Quoting, numFields: number, hasHea
       }
       if (record.hasStrayQuote)
         return { ...found, problem: "it has a quote that is not closed at the end of its field" };
-      if (record.text === "" || hasFieldCount(record, numFields)) return found;
+      if (record.fields.length === numFields) return found;
+      if (isBlankLine(record)) return { ...found, text: "" };
+      if (hasFieldCount(record, numFields)) return { ...found, text: record.text.slice(0, -quoting.sep.length) };
       return { ...found, problem: `expected ${numFields} fields, but found ${record.fields.length}` };
     });
   }

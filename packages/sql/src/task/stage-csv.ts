@@ -4,13 +4,17 @@ import { statSync, truncateSync, writeFileSync } from "node:fs";
 import { VolleyError } from "volley";
 import { readFileRange } from "volley/extend";
 import {
+  type CheckChunks,
   type CsvDescription,
   describeCsv,
   keptLength,
+  nullTexts,
   type OpenRange,
+  type Quoting,
   RECORD_BYTES_MAX,
   refuseTotals,
   requireSameDecimal,
+  UNCHECKED,
   withoutFooter,
 } from "volley/formats";
 import { fileList, quoteString } from "../base/sql-text.js";
@@ -19,7 +23,7 @@ import { columnsOfFile } from "./csv-header.js";
 import { CsvScanner, withLineFeeds } from "./csv-scanner.js";
 import type { CsvLayout, FileScanSpec, Reader, Staging } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
-import { skipBadRecords } from "./skip-bad-records.js";
+import { correctedRecords, skipBadRecords } from "./skip-bad-records.js";
 import { columnsArgument, textConversions } from "./text-conversions.js";
 import { firstBytes, RecordTooLong } from "./text-file.js";
 
@@ -37,7 +41,7 @@ export async function stageCsv(
   maxBytes: number,
 ): Promise<Reader & { isComplete: boolean }> {
   const { file } = staging;
-  const description = describe(layout, staging, opened);
+  const { description, checked } = describe(layout, staging, opened);
   const { quoting, first } = description;
   file.quoting = quoting;
   const scanner = new CsvScanner(quoting);
@@ -56,7 +60,10 @@ export async function stageCsv(
     const isWhole = start + length === stored.size || opened.text.isTranscoded;
     const end = isWhole ? Number.POSITIVE_INFINITY : Math.max(start + length, isStart ? description.dataStart : 0);
     if (isStart && first !== undefined && description.start > opened.text.start) file.linesAbove = first.line - 1;
-    const chunks = firstBytes(withoutFooter(opened.readFrom(startOffset), description.footer), end - startOffset);
+    const chunks = firstBytes(
+      withoutFooter(checked(opened.readFrom(startOffset)), description.footer),
+      end - startOffset,
+    );
     file.localPath = staging.scratchPath("csv");
     writeChunks(file.localPath, chunks, (chunk) => {
       if (!mayBeParallel) scan(chunk);
@@ -77,35 +84,49 @@ export async function stageCsv(
     csvOptions(layout, quoting.sep, { lineEnd, parallel, longestRecord: scanner.longestRecord });
   if (layout.badRecords !== undefined) {
     // The copy has only line feeds, and no quote that is left open.
-    const create = () => csvReader(layout, inFile, optionsOf("\n", false), { ...staging, hasQuotedNulls: true });
+    const create = () => csvReader(layout, inFile, optionsOf("\n", false), { ...staging, hasOtherNulls: true });
     await requireWellFormedHeader(layout, description, inFile, optionsOf("\n", false), staging);
     return {
       ...(await skipBadRecords(layout, staging, { startOffset, numFields: inFile.length }, create)),
       isComplete,
     };
   }
-  if (scanner.hasMixedLineEnds) {
-    // DuckDB reads one kind of line end. If its parallel reader meets another, it fails, and the task scans the whole file.
-    const mixed = file.localPath;
-    file.localPath = staging.scratchPath(`${maxBytes}.lines`);
-    writeChunks(file.localPath, withLineFeeds(readChunks(mixed), quoting));
-  }
+  // DuckDB reads one kind of line end. If its parallel reader meets another, it fails, and the task scans the whole file.
+  const isCorrected = scanner.hasMixedLineEnds || staging.hasLooseLines === true;
+  if (isCorrected) correctLines(staging, quoting, inFile.length, `${maxBytes}.lines`);
   await requireWellFormedHeader(layout, description, inFile, optionsOf("\n", false), staging);
   // The parallel reader guesses where records begin, and can fail on quoted line breaks. But only that reader reports
   // an unclosed quote: the sequential one silently drops the rest of the file.
-  const options = optionsOf(
-    scanner.hasMixedLineEnds ? "\n" : scanner.lineEnd,
-    isParallel || (isComplete && scanner.isInsideQuotes),
-  );
+  const options = optionsOf(isCorrected ? "\n" : scanner.lineEnd, isParallel || (isComplete && scanner.isInsideQuotes));
   return { ...csvReader(layout, inFile, options, staging), isComplete };
 }
 
-function describe(layout: CsvLayout, { file: { part } }: Staging, { text, isFirst }: OpenRange): CsvDescription {
+function correctLines(
+  { file, scratchPath, hasLooseLines }: Staging,
+  quoting: Quoting,
+  numFields: number,
+  suffix: string,
+): void {
+  const original = file.localPath;
+  file.localPath = scratchPath(suffix);
+  const chunks = hasLooseLines
+    ? correctedRecords(original, quoting, numFields)
+    : withLineFeeds(readChunks(original), quoting);
+  writeChunks(file.localPath, chunks);
+}
+
+function describe(
+  layout: CsvLayout,
+  { file: { part } }: Staging,
+  { text, isFirst }: OpenRange,
+): { description: CsvDescription; checked: CheckChunks } {
   const { stated, declared, findings } = layout;
   const description = describeCsv(text, part.file, stated, layout.enforceSchema ? undefined : declared);
-  if (stated.footer === undefined && isFirst) refuseTotals(text, part.file, description, layout.badRecords && declared);
+  const totals = { rejected: layout.badRecords && declared };
+  const checked =
+    stated.footer === undefined && isFirst ? refuseTotals(text, part.file, description, totals) : UNCHECKED;
   if (stated.decimal === undefined) requireSameDecimal(text, part.file, description, findings);
-  return description;
+  return { description, checked };
 }
 
 /** Whether a local file has only the header and the rows. DuckDB itself skips the byte order mark of UTF-8. */
@@ -152,10 +173,10 @@ function csvOptions(
 function csvReader(layout: CsvLayout, inFile: readonly TableColumn[], options: string, staging: Staging): Reader {
   const hasHeader = layout.header && staging.file.part.start === 0;
   // A quoted field of a text column is never null. DuckDB has only one such setting for the columns of all types.
-  const quotedNull = staging.hasQuotedNulls ? layout.nullValue : undefined;
+  const otherNulls = staging.hasOtherNulls ? nullTexts(layout.nullValue) : undefined;
   const { columns, ...checked } = textConversions(inFile, {
     ...layout,
-    quotedNull,
+    otherNulls,
     columnFormats: layout.findings.formats,
   });
   return {

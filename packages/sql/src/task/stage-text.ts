@@ -1,7 +1,7 @@
 /** Prepares a part of a CSV or JSON file for a scan. */
 
 import { VolleyError } from "volley";
-import { openRange, RECORD_TOO_LONG } from "volley/formats";
+import { nullTexts, openRange, RECORD_TOO_LONG } from "volley/formats";
 import { parseError } from "../base/duckdb.js";
 import type { FileScanSpec, Reader, Staging, TextLayout } from "./file-scan.js";
 import { scanQuery } from "./scan-query.js";
@@ -59,12 +59,18 @@ async function stageLines(
   }
 }
 
-/** Whether DuckDB could not convert a quoted null, which pandas writes for a missing number if it quotes all fields. */
-export function isQuotedNullError(error: unknown, { layout }: FileScanSpec): boolean {
+/** Whether DuckDB could not convert a blank field, or a quoted null, which pandas writes for a missing number if it quotes all fields. */
+export function isOtherNullError(error: unknown, { layout }: FileScanSpec): boolean {
   const { text } = parseError(error);
-  if (layout.format !== "csv") return false;
-  if (isMisreadError(text)) return text.includes(` value "${layout.nullValue}"`);
-  return text.startsWith("CSV Error") && text.includes(` string "${layout.nullValue}"`);
+  if (layout.format !== "csv" || !(isMisreadError(text) || text.startsWith("CSV Error"))) return false;
+  const isShown = (value: string) => text.includes(` value "${value}"`) || text.includes(` string "${value}"`);
+  return / (value|string) " *"/.test(text) || nullTexts(layout.nullValue).some(isShown);
+}
+
+/** Whether a line of CSV may have only spaces, or a final separator. */
+export function isLooseLineError(error: unknown): boolean {
+  const [, expected, found] = /Expected Number of Columns: (\d+) Found: (\d+)/.exec(parseError(error).text) ?? [];
+  return found === "1" || Number(found) === Number(expected) + 1;
 }
 
 /** Whether a line of JSON is longer than DuckDB was told to expect. */

@@ -11,7 +11,7 @@ it("reads as text what the reader could change", () => {
       ({ columns }) => columns[0].type.sql,
     ),
   ).toEqual(["VARCHAR[]", "INTEGER", "VARCHAR"]);
-  expect(convert(INT, { quotedNull: "NA" }).checks[0].text).toContain(`nullif("a", 'NA')`);
+  expect(convert(INT, { otherNulls: ["NA"] }).checks[0].text).toContain(`"a" IN ('NA') OR ltrim("a", ' ') = ''`);
   expect(
     [scalarType("TIMESTAMP"), INSTANT].map((type) =>
       convert(type, { columnFormats: [["a", "%H%z"]] })

@@ -18,8 +18,8 @@ export interface TextSyntax {
   readonly formats: Readonly<Record<string, string | undefined>>;
   /** The formats that single columns have instead. */
   readonly columnFormats?: CsvFindings["formats"];
-  /** Set if this text stands for null also in quotes, in the columns that are not VARCHAR. */
-  readonly quotedNull?: string | undefined;
+  /** If set, these texts stand for null also in quotes, and so does a blank one, in the columns that are not VARCHAR. */
+  readonly otherNulls?: readonly string[] | undefined;
   /** The ids of the types whose values in this file are known to need no check. */
   readonly exactIds?: readonly string[];
 }
@@ -83,7 +83,7 @@ function conversionOf(
   name: string,
   type: SqlType,
   own: string | NumberFormat | undefined,
-  { isInferred, formats, quotedNull, exactIds = [] }: TextSyntax,
+  { isInferred, formats, otherNulls, exactIds = [] }: TextSyntax,
 ): TextConversion | undefined {
   const format = typeof own === "string" ? own : formats[type.id];
   // The dates inside a list are left to the reader if they have a format, because only the reader applies it there.
@@ -91,10 +91,10 @@ function conversionOf(
   const isChecked = (scalar: SqlType) =>
     scalar.id === "BLOB" || (canBeMisread(scalar) && hasOurFormat(scalar) && !exactIds.includes(scalar.id));
   const asText = withText(type, isChecked);
-  const read = quotedNull === undefined ? asText : scalarType("VARCHAR");
+  const read = otherNulls === undefined ? asText : scalarType("VARCHAR");
   if (read.sql === type.sql) return undefined;
 
-  const field = quotedNull === undefined ? quoteName(name) : `nullif(${quoteName(name)}, ${quoteString(quotedNull)})`;
+  const field = otherNulls === undefined ? quoteName(name) : withoutNulls(quoteName(name), otherNulls, type);
   const text = typeof own === "object" ? plainNumber(field, own) : `CAST(${field} AS ${asText.sql})`;
   const test = anyScalar(text, asText, type, (value, _, scalar) => wouldChange(value, scalar, format, isInferred));
   const hasFormat = format !== undefined;
@@ -111,6 +111,13 @@ function conversionOf(
   const fail = failure(prefix, `CAST(${field} AS VARCHAR)`, type, format);
   const sql = test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`;
   return { read, sql, check, scalar: undefined };
+}
+
+/** Empty bytes are written as an empty string. */
+function withoutNulls(field: string, nulls: readonly string[], { id }: SqlType): string {
+  const tests = [`${field} IN (${nulls.map(quoteString).join(", ")})`];
+  if (id !== "BLOB") tests.push(`ltrim(${field}, ' ') = ''`);
+  return `CASE WHEN ${tests.join(" OR ")} THEN NULL ELSE ${field} END`;
 }
 
 /** Returns the condition under which the text `value` is no exact value of the scalar type. */

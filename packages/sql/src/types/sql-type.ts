@@ -58,6 +58,8 @@ export interface Written {
   readonly format?: ValueFormat;
   /** Set if it stays text. It says why its order is not known, and names the remedy. */
   readonly doubt?: string;
+  /** Set if the format is only one of two readings, so that no query may read the values. It names the remedy. */
+  readonly twoReadings?: string | undefined;
   /** Identifies the column among the files that an action reads. */
   readonly key?: string;
 }

@@ -1,7 +1,7 @@
 /** Spark's functions of dates and times. */
 
 import { VolleyError } from "volley";
-import { IS_UTC, quoteString } from "../../base/sql-text.js";
+import { IS_UTC, PATTERN_MARK, quoteString } from "../../base/sql-text.js";
 import { INSTANT, isFloat, isTimestamp, isZoned } from "../../types/sql-type.js";
 import { asDate, asInstant, asLocalTime, sparkCast } from "../casts.js";
 import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
@@ -47,8 +47,16 @@ function parsed(type: "DATE" | "TIMESTAMPTZ", onError: OnError, value: Operand, 
   return type === "DATE" ? asDate(value) : asInstant(value);
 }
 
+/** A date needs no pattern, but a CSV file may have it as text, which the query then gets. DuckDB's optimizer removes the mark. */
+function withPattern(value: Operand, steps: readonly Sql[]): Operand {
+  const isMarked = steps.length > 0 && (value.type.id === "DATE" || isTimestamp(value.type));
+  return isMarked ? value.with(`CASE WHEN '${PATTERN_MARK}' IS NOT NULL THEN ${value} END`) : value;
+}
+
 function parsing(type: "DATE" | "TIMESTAMPTZ", onError: OnError): SparkFunction {
-  return entry("time | dated parsing", (x, ...steps) => parsed(type, onError, x, steps), { constant: PARSING });
+  return entry("time | dated parsing", (x, ...steps) => parsed(type, onError, withPattern(x, steps), steps), {
+    constant: PARSING,
+  });
 }
 
 /**
@@ -66,7 +74,8 @@ export function timeWindows(time: Operand, size: Sql, slide: Sql): string {
 }
 
 /** Spark reads an inferred column in the session's time zone, and a `timestamp_ntz` in UTC. A TIMESTAMP can be either. */
-function unixTimestamp(value = new Operand("current_timestamp", INSTANT), ...given: Operand[]): string {
+function unixTimestamp(time = new Operand("current_timestamp", INSTANT), ...given: Operand[]): string {
+  const value = withPattern(time, given);
   const steps = given.length > 0 ? given : parsingSteps(DEFAULT_PATTERN).map(quoteString);
   const seconds = (x: Operand) =>
     `epoch_us(${parsed("TIMESTAMPTZ", { instead: "tryToTimestamp" }, x, steps)}) / 1000000`;
