@@ -9,6 +9,8 @@ it.each([
   [["9/30/2024 14:05", "10/1/2024"], "no common format"],
   [["1,234", "99.00", "n/a", "NULL"], 'nullValue: ["n/a","NULL"]'],
   [["12,5", "9,25"], 'decimal: ","'],
+  [["28,801", "30", "34,02", "9,5"], 'decimal: ","'],
+  [["10", "9", "--"], 'nullValue: "--"'],
   [["10.1", "10.10", "9.5"], "codes or versions"],
   [["10", "9", "9", "unknown", "other"], '"unknown" is not a number'],
   [["10", "9", "unknown", "other"], undefined],

@@ -5,8 +5,7 @@ import { parseIsoDate, showValue } from "volley/internal";
 
 /** A number with a unit, such as 12% or 3 kg. */
 const WITH_UNIT = /^(.*\d) ?(?:%| [\p{L}\u00b0]{1,3})$/u;
-/** The accounting format of a spreadsheet shows zero as a hyphen beside the currency. */
-const PLACEHOLDER = /^(#.*|n\/?a|null|none|nan|-?inf|\\N|[?.]|[\s\p{Sc}]*-[\s\p{Sc}]*)$/iu;
+const PLACEHOLDER = /^(#.*|n\/?a|null|none|nan|-?inf|\\N|[^\p{L}\p{N}]+)$/iu;
 const SHORT_YEAR = /^(\d\d?([ ./-])\w+\2)(\d\d)$/;
 /** Finding the formats of a date is slow, and a column has few. */
 const FORMAT_SEARCHES_MAX = 8;
@@ -67,30 +66,36 @@ export function misorderedText(cells: readonly string[], nulls: readonly string[
     : `its dates have no common format, and ${dates.order}. Convert them with tryToDate for each format, and coalesce`;
 }
 
-/** Under the first reading that fits over half of the cells and has such a pair, names two that sort otherwise than their values. */
-function firstMisordered(
-  cells: readonly string[],
-  readings: readonly Reading[],
-): { order: string; unread: string | undefined } | undefined {
-  for (const read of readings) {
-    const pairs: [text: string, value: number | string][] = [];
-    const unread: string[] = [];
-    for (let at = 0; at < cells.length && 2 * unread.length < cells.length; at++) {
-      const text = cells[at] as string;
-      const value = /\d/.test(text) ? read(text) : undefined;
-      if (value === undefined) unread.push(text);
-      else pairs.push([text, value]);
-    }
-    if (2 * pairs.length <= cells.length) continue;
-    pairs.sort(([a], [b]) => (a < b ? -1 : Number(a > b)));
-    const at = pairs.findIndex(([, value], index) => value < (pairs[index - 1]?.[1] ?? value));
-    if (at < 0) continue;
-    return {
-      order: `as text ${showValue(pairs[at]?.[0])} is greater than ${showValue(pairs[at - 1]?.[0])}`,
-      unread: unread[0],
-    };
+interface Misorder {
+  /** Names two cells that sort otherwise than their values. */
+  readonly order: string;
+  /** A cell that the reading does not fit. */
+  readonly unread: string | undefined;
+}
+
+/** Prefers a reading that fits all cells. */
+function firstMisordered(cells: readonly string[], readings: readonly Reading[]): Misorder | undefined {
+  const found = readings.flatMap((read) => misorderOf(cells, read) ?? []);
+  return found.find(({ unread }) => unread === undefined) ?? found[0];
+}
+
+/** Returns undefined unless the reading fits over half of the cells. */
+function misorderOf(cells: readonly string[], read: Reading): Misorder | undefined {
+  const pairs: [text: string, value: number | string][] = [];
+  const unread: string[] = [];
+  for (const text of cells) {
+    const value = /\d/.test(text) ? read(text) : undefined;
+    if (value === undefined) unread.push(text);
+    else pairs.push([text, value]);
+    if (2 * unread.length >= cells.length) return undefined;
   }
-  return undefined;
+  pairs.sort(([a], [b]) => (a < b ? -1 : Number(a > b)));
+  const at = pairs.findIndex(([, value], index) => value < (pairs[index - 1]?.[1] ?? value));
+  if (at < 0) return undefined;
+  return {
+    order: `as text ${showValue(pairs[at]?.[0])} is greater than ${showValue(pairs[at - 1]?.[0])}`,
+    unread: unread[0],
+  };
 }
 
 interface DayFormat {
