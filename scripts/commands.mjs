@@ -63,6 +63,7 @@ export const COMMANDS = {
     scale: command("wide shuffles, checked schemas, skew, and jobs on 4 GB", "run bench/rdd/scale.ts"),
     calls: command("resuming, rate limits and memoized results of mapAsync", "run bench/rdd/calls.ts"),
     trees: command("cached syntax trees next to their JSON and to structured clones", "run bench/rdd/trees.ts"),
+    times: command("sorts by exact Dates and Temporal values next to whole Dates", "run bench/rdd/times.ts"),
     summaries: command(
       "summarizeByKey next to a reducer by hand, a loop and Spark, and the check of reducers",
       "run bench/rdd/summaries.ts",

@@ -49,3 +49,9 @@ export async function expectRefusal(code: WarningCode, action: Promise<unknown>,
   await expect(action).rejects.toMatchObject({ code, details: { warning: code } });
   for (const remedy of remedies) await expect(action).rejects.toThrow(remedy);
 }
+
+/** Like `expectRefusal`, for an error that no option turns into a warning. */
+export async function expectError(code: string, action: Promise<unknown>, ...parts: string[]): Promise<void> {
+  await expect(action).rejects.toMatchObject({ code });
+  for (const text of parts) await expect(action).rejects.toThrow(text);
+}

@@ -2,6 +2,7 @@
 
 import { types } from "node:util";
 import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "@volley/engine/analysis/function-info.js";
+import { isDatePrototype } from "@volley/engine/lib/values/exact-dates.js";
 import type { Binding, FunctionCapture } from "./graph/function-capture.js";
 import type { CaptureGraph } from "./graph/graph.js";
 import { isModuleValue, readMember } from "./modules/module-values.js";
@@ -79,7 +80,7 @@ function isReadOnlyExport(module: object, member: string): boolean {
 const TYPED_ARRAY_PROTOTYPE: unknown = Object.getPrototypeOf(Float64Array.prototype);
 const PLAIN_PROTOTYPES: ReadonlySet<unknown> = new Set([
   null,
-  ...[Object, Array, Map, Set, Date, RegExp].map((it) => it.prototype),
+  ...[Object, Array, Map, Set, RegExp].map((it) => it.prototype),
 ]);
 
 /** Whether a value consists only of primitives and built-in containers, without accessors and functions. */
@@ -104,7 +105,8 @@ function isPlainTypedArray(object: object): boolean {
 }
 
 function isPlainContainer(object: object): boolean {
-  if (!isPlainTypedArray(object) && !PLAIN_PROTOTYPES.has(Object.getPrototypeOf(object))) return false;
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  if (!isPlainTypedArray(object) && !PLAIN_PROTOTYPES.has(prototype) && !isDatePrototype(prototype)) return false;
   // A global or sticky regular expression stores its position between calls.
   return !(types.isRegExp(object) && /[gy]/.test(object.flags));
 }

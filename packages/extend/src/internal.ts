@@ -16,7 +16,12 @@ export { escapeControls } from "@volley/engine/lib/text/terminal-text.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
 export { isConditionError } from "@volley/engine/lib/warning-codes.js";
 export type { DeltaRead, InputListing } from "@volley/engine/lineage/input-listings.js";
-export { lineageOf, type RoundingReport, roundingReportsOf } from "@volley/engine/lineage/rounding-reports.js";
+export {
+  lineageOf,
+  type RoundingReport,
+  roundingReportsOf,
+  savedDigitsOf,
+} from "@volley/engine/lineage/rounding-reports.js";
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
@@ -51,14 +56,23 @@ export {
   canonicalEncoding,
   checkedPayload,
   compiledSchema,
+  copyOfDate,
   copyRow,
   currentScan,
+  type DigitsReport,
+  dateOfNanoseconds,
+  dateOfTime,
   deferTermination,
   describeRecord,
   describeValueAt,
+  digitsReporter,
   discardAccumulatorUpdates,
+  durationUnits,
   ENCODING_ADVICE,
+  epochNanosecondsOf,
   estimateSize,
+  exactDate,
+  exactIsoText,
   formatRow,
   INT32_MAX,
   ISO_DATE,
@@ -66,6 +80,7 @@ export {
   isPlainObject,
   isRemote,
   joinPath,
+  nanosecondsOf,
   nearestName,
   nullValueHint,
   type OpenText,
@@ -81,12 +96,16 @@ export {
   replaceThread,
   requireFromPeer,
   retryOutages,
+  roundedKeysEqual,
   rowMapper,
   rowsEqual,
   scanFileRange,
   showValue,
   singleByteDecoder,
   type TextDecoding,
+  type TimeClass,
+  timeClassOf,
+  timeOfDate,
   toUtf8,
   typeOfKey,
   type Warn,

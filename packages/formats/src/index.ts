@@ -123,6 +123,8 @@ export { type DeclaredField, FieldSearch } from "./json/field-search.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */
+export { variantInteger, variantNumber } from "./parquet/variant.js";
+/** @internal */
 export { BadRecords, Rejection } from "./read/bad-records.js";
 /** @internal */
 export { checkReplacedValue, warnOfReplacedColumns } from "./read/directory-columns.js";
@@ -159,7 +161,6 @@ export type { TrialWrite } from "./save/trial-write.js";
 export { type UpsertPart, upsertParts } from "./save/upsert-parts.js";
 /** @internal */
 export { type EncodedUpsert, encodeUpsert, upsertOperation } from "./save/upsert-rows.js";
-/** @internal */
 export { findingsText } from "./scan/findings.js";
 /** @internal */
 export { fieldsOfFile, requireColumnMapping } from "./table/fields-of-file.js";

@@ -82,10 +82,7 @@ import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
 type ReadOptions = ReadCsvOptions<unknown> &
-  ReadColumnsOptions<unknown> &
-  Pick<ReadSettings, "readsTimesAsText"> & {
-    /** The zone of text without one, if a SQL session reads the files. */
-    readonly timeZone?: string | undefined;
+  ReadColumnsOptions<unknown> & {
     /** The result of `sampleRecordFiles`, if the files are only some of the read. */
     readonly findings?: CsvFindings | undefined;
   };
@@ -126,7 +123,7 @@ export function readRecordFiles<T>(
   format: FileFormat,
   files: readonly InputFile[],
   method: string,
-  options: ReadCsvOptions<T> & Pick<ReadOptions, "timeZone" | "findings">,
+  options: ReadCsvOptions<T> & Pick<ReadOptions, "findings">,
   usedFields?: readonly string[],
 ): RDD<T> {
   return recordSource(context, format, { files, method }, () => options.minPartitions ?? 1, {
@@ -422,7 +419,6 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     type,
     schema: schema === undefined || onlyStatesTypes(schema) ? undefined : schema,
     columns: options.columns?.slice(),
-    readsTimesAsText: options.readsTimesAsText,
     // The inlined readers parse dates in UTC.
     isInlined: isOptimized(context, "inlineDecoding") && !isZoned,
     compilesSchema: isOptimized(context, "zodCompiler"),
@@ -441,9 +437,11 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
 function declaredType(format: FileFormat, method: string, options: ReadOptions) {
   const { timeZone = "UTC", header = true } = options;
   const schema = options.schema as ZodSchema | undefined;
+  if (schema === undefined && options.timeZone !== undefined)
+    throw invalidOptions(method, "timeZone needs a schema, because times are text without one");
   if (schema === undefined) return { type: undefined, isZoned: false };
   const declared = typeOfSchema(schema, "in");
-  const isZoned = timeZone !== "UTC" && format !== "parquet" && containsKind(declared, "date");
+  const isZoned = timeZone !== "UTC" && (format === "csv" || format === "json") && containsKind(declared, "date");
   const type = isZoned ? withTimeZone(declared, timeZone) : declared;
   if (format === "json") return { type, isZoned };
   if (type.kind !== "struct" || type.isTuple === true)

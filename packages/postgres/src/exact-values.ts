@@ -3,7 +3,8 @@
  * a time zone. These formatters apply the rules of the Parquet writer instead: a value is stored exactly, or is rejected.
  */
 
-import { isValidDate, tickOf, ticksOfTime, unscaledDecimal } from "volley/schema";
+import { dateOfNanoseconds, exactIsoText } from "volley/internal";
+import { asStoredDate, isValidDate, tickOf, ticksOfTime, unscaledDecimal } from "volley/schema";
 
 /** Takes a value and its text, and returns the text to store. Throws TypeError if the column would change the value. */
 export type ExactFormatter = (value: unknown, text: string) => string;
@@ -128,21 +129,13 @@ function keepsDigits(text: string, value: unknown, stored: number): boolean {
 
 /** Text with an offset is converted to UTC, which is how a column without a time zone is read. */
 function timeFormatter(type: string, tick: bigint, hint: string): ExactFormatter {
-  const tickMs = Math.max(1, Number(tick / 1_000_000n));
   return (value, text) => {
-    if (isValidDate(value)) {
-      if (value.getTime() % tickMs === 0) return text;
-      throw inexact(type, hint);
-    }
     if (/^-?infinity$/i.test(text)) return text;
-    const iso = typeof value === "string" ? withIsoYear(value) : "";
-    const nanoseconds = ticksOfTime(iso, 1n);
-    if (nanoseconds === undefined)
-      throw new TypeError(`its column has the type ${type}, which needs a Date or text in ISO 8601`);
-    if (nanoseconds % tick !== 0n) throw inexact(type, hint);
-    const rest = ((nanoseconds % 1_000_000n) + 1_000_000n) % 1_000_000n;
-    const microseconds = String(rest / 1000n).padStart(3, "0");
-    return formatDate(new Date(Number((nanoseconds - rest) / 1_000_000n))).replace("Z", `${microseconds}Z`);
+    const time = typeof value === "string" ? withIsoYear(value) : value;
+    const ticks = ticksOfTime(time, tick);
+    if (ticks !== undefined) return formatDate(dateOfNanoseconds(ticks * tick));
+    if (ticksOfTime(time, 1n) !== undefined) throw inexact(type, hint);
+    throw new TypeError(`its column has the type ${type}, which needs a Date or text in ISO 8601`);
   };
 }
 
@@ -154,9 +147,11 @@ function withIsoYear(text: string): string {
   return `${number < 0 ? "-" : "+"}${String(Math.abs(number)).padStart(6, "0")}${rest}`;
 }
 
-export function formatDate(date: unknown): string {
+/** Formats a Date or a Temporal value. */
+export function formatDate(time: unknown): string {
+  const date = asStoredDate(time);
   if (!isValidDate(date)) throw new TypeError("the Date is invalid");
   const year = date.getUTCFullYear();
-  const afterYear = date.toISOString().replace(/^[+-]?\d+/, "");
+  const afterYear = exactIsoText(date).replace(/^[+-]?\d+/, "");
   return `${String(year > 0 ? year : 1 - year).padStart(4, "0")}${afterYear}${year > 0 ? "" : " BC"}`;
 }

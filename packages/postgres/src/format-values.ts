@@ -1,14 +1,23 @@
 /** Converts values to PostgreSQL's text format. The functions throw TypeError for a value that does not fit. */
 
 import { types } from "node:util";
-import { bytesOf, formatScalar, isUnicode, kindOf, requireStorable, toJsonText, type ValueType } from "volley/schema";
+import {
+  bytesOf,
+  formatScalar,
+  isUnicode,
+  kindOf,
+  requireStorable,
+  savedTimeReporter,
+  toJsonText,
+  type ValueType,
+} from "volley/schema";
 import { exactFormatter, formatDate } from "./exact-values.js";
 
 const COPY_ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", "\t": "\\t", "\n": "\\n", "\r": "\\r" };
 
 /** Returns a function that formats a field of a COPY row for a column of this SQL type. */
-export function copyFormatter(type: string): (value: unknown) => string {
-  const format = formatterOf(type);
+export function copyFormatter(type: string, column = ""): (value: unknown) => string {
+  const format = formatterOf(type, column);
   return (value) =>
     value === null || value === undefined ? "\\N" : format(value).replace(/[\\\t\n\r]/g, (c) => COPY_ESCAPES[c]!);
 }
@@ -35,13 +44,18 @@ export function queryParameter(value: unknown): unknown {
   return kindOf(value) === "date" ? formatDate(value) : value;
 }
 
-function formatterOf(type: string): (value: unknown) => string {
+function formatterOf(type: string, column: string): (value: unknown) => string {
   if (isJson(type)) return formatJson;
   if (!type.endsWith("[]")) {
     const exact = exactFormatter(type);
-    return exact === undefined ? formatText : (value) => exact(value, formatText(value));
+    if (exact === undefined) return formatText;
+    const report = type.startsWith("timestamp") ? savedTimeReporter(column) : undefined;
+    return (value) => {
+      report?.(value);
+      return exact(value, formatText(value));
+    };
   }
-  const formatElement = formatterOf(type.slice(0, -"[]".length));
+  const formatElement = formatterOf(type.slice(0, -"[]".length), column);
   const formatItem = (item: unknown): string => {
     if (item === null || item === undefined) return "NULL";
     // An array in an array of JSON values is a value, not another dimension.

@@ -23,13 +23,12 @@ export const ARRAY_TYPES_QUERY = `
 /**
  * Returns the parsers by type OID. Other types, including `numeric`, stay text. The parsers of `pg` are not used, because
  * they read dates in the local time zone and round arrays of decimals. `requested` decides whether timestamps are text.
- * A warning of rounded times names `column`.
+ * The driver learns whether the times of `column` have digits below a millisecond.
  */
 export function createParsers(
   arrayTypes: readonly ArrayType[],
   requested = UNKNOWN_TYPE,
   column?: string,
-  keepsDigits = false,
 ): ReadonlyMap<number, Parser> {
   const { builtins, getTypeParser } = loadPeer("pg").types;
   const {
@@ -54,7 +53,7 @@ export function createParsers(
   ]);
   for (const oid of [INT2, INT4, OID, FLOAT4, FLOAT8]) parsers.set(oid, Number);
   parsers.set(DATE, timeParser("date", requested));
-  const timestamp = keepsDigits ? exactTimestampParser() : timeParser("timestamp_us", requested, column);
+  const timestamp = timeParser("timestamp_us", requested, column);
   for (const oid of [TIMESTAMP, TIMESTAMPTZ]) parsers.set(oid, timestamp);
   for (const oid of [JSON_TEXT, JSONB]) parsers.set(oid, parseJson);
   const splitArray = getTypeParser(TEXT_ARRAY_OID as never) as Parser;
@@ -65,13 +64,6 @@ export function createParsers(
     parsers.set(array, (text) => parseItem(splitArray(text)));
   }
   return parsers;
-}
-
-/** Returns a Date, or text if the timestamp has digits below a millisecond. PostgreSQL writes no zeros at the end of a fraction. */
-function exactTimestampParser(): Parser {
-  const asDate = timeParser("timestamp_us", UNKNOWN_TYPE);
-  const asText = timeParser("timestamp_us", { kind: "string" });
-  return (text) => (/\.\d{4}/.test(text) ? asText(text) : asDate(text));
 }
 
 /** The session's time zone is UTC. */

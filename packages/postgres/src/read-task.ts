@@ -25,8 +25,6 @@ export interface ReadSource {
   readonly url: string;
   readonly purpose: string;
   readonly schema: ZodSchema | undefined;
-  /** Whether a timestamp that a Date would round is text. See `declareExactRows`. */
-  readonly keepsDigits?: boolean;
 }
 
 export interface ReadSplit {
@@ -38,15 +36,11 @@ export interface ReadSplit {
 type Field = { readonly name: string; readonly dataTypeID: number };
 
 export async function* readRows(source: ReadSource, split: ReadSplit): AsyncGenerator<unknown> {
-  const { url, purpose, schema, keepsDigits = false } = source;
+  const { url, purpose, schema } = source;
   const connection = await connect(url, purpose, split.snapshot);
   try {
     const arrayTypes = await connection.query<ArrayType[]>(ARRAY_TYPES_QUERY);
-    const parserOf = parserFinder(
-      arrayTypes,
-      schema === undefined ? UNKNOWN_TYPE : typeOfSchema(schema, "in"),
-      keepsDigits,
-    );
+    const parserOf = parserFinder(arrayTypes, schema === undefined ? UNKNOWN_TYPE : typeOfSchema(schema, "in"));
     const validate = schema === undefined ? undefined : rowValidator(schema, purpose);
     let parseRow: ((row: TextRow) => PostgresRow) | undefined;
     for await (const { rows, fields } of fetchAll(connection, split)) {
@@ -100,18 +94,13 @@ function rowValidator(schema: ZodSchema, purpose: string): (row: PostgresRow) =>
 }
 
 /** Returns a function that finds the parser of a column, which depends on whether the schema asks for text. */
-function parserFinder(
-  arrayTypes: readonly ArrayType[],
-  row: ValueType,
-  keepsDigits: boolean,
-): (field: Field) => Parser | undefined {
+function parserFinder(arrayTypes: readonly ArrayType[], row: ValueType): (field: Field) => Parser | undefined {
   return (field) => {
     let type = typeOfPart(row, field);
     while (type.kind === "list") type = type.item;
     // Only an array needs the parsers of array types, of which a database may have many.
     const own = arrayTypes.filter(({ array }) => array === field.dataTypeID);
-    // The elements of an array have no declared type, which would tell their text from a string.
-    return createParsers(own, type, field.name, keepsDigits && own.length === 0).get(field.dataTypeID);
+    return createParsers(own, type, field.name).get(field.dataTypeID);
   };
 }
 

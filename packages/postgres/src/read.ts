@@ -3,7 +3,7 @@
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { createSourceAsync, declareFacts, type Planner, postEvent, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
-import { declareExactRows, declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
+import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { typeOfColumn } from "./column-types.js";
 import { Connection, quoteName } from "./connection.js";
@@ -78,12 +78,6 @@ export function postgresTable<T = PostgresRow>(context: VolleyContext, options: 
   const rows: RDD<T> = source<T>(context, splits, { url, purpose, schema }, "postgresTable");
   declareFacts(rows, { morePartitions });
   const findType = (planner: Planner) => planner.numPartitions(rows).then(() => ({ kind: "struct", fields }) as const);
-  if (schema === undefined) {
-    // It takes the splits of `rows`, and so reads the same snapshot.
-    const sameSplits = (planner: Planner) => planner.numPartitions(rows).then(() => planned);
-    const exact = source(context, sameSplits, { url, purpose, schema, keepsDigits: true }, "postgresTable");
-    declareExactRows(rows, declareRowType(declareFacts(exact, { morePartitions }), findType));
-  }
   return declareRowType(rows, findType, schema);
 }
 

@@ -1,8 +1,8 @@
-/** Keeps a save from storing times that were rounded to Dates. See rounded-columns.ts in `volley/schema`. */
+/** Keeps a save from storing values that were rounded on the way. See rounded-columns.ts in `volley/schema`. */
 
 import type { RDD } from "volley";
 import { postEvent } from "volley/extend";
-import { lineageOf, nodeOf, roundingReportsOf } from "volley/internal";
+import { lineageOf, nodeOf } from "volley/internal";
 import { roundedColumnProblem } from "volley/schema";
 import type { SaveToPostgresOptions } from "./options.js";
 import type { SavePlan } from "./save-task.js";
@@ -21,7 +21,7 @@ export async function refuseRoundedRows(
   { url, mode = "append" }: SaveToPostgresOptions,
   method: string,
 ): Promise<void> {
-  const message = await roundedColumnProblem(roundingReportsOf(nodeOf(rows)), {
+  const message = await roundedColumnProblem(rows, {
     method,
     columns: target.columns,
     key,

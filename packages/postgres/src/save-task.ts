@@ -96,7 +96,7 @@ export class CopyEncoder {
       .filter(({ isGenerated }) => !isGenerated)
       .map((column) => ({
         ...column,
-        format: copyFormatter(plan.jsonText.includes(column.name) ? "text" : column.type),
+        format: copyFormatter(plan.jsonText.includes(column.name) ? "text" : column.type, column.name),
       }));
   }
 

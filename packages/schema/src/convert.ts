@@ -4,6 +4,7 @@
  */
 
 import { normalizeDecimal } from "./decimal.js";
+import { asTimeClass } from "./stored-times.js";
 import { exactNumber, numberOfDigits, textParser } from "./text-values.js";
 import { isNumeric, type StructType, type ValueType } from "./type.js";
 import { entriesOf, fieldOf, isRecord } from "./values.js";
@@ -54,6 +55,8 @@ function presentValueConverter(type: ValueType, source: Source, enclosing: Enclo
 function scalarConverter(type: ValueType, source: Source): Converter {
   // A number in JSON may already have been rounded.
   if (type.kind === "decimal" && source === "columnar") return (value) => normalizeDecimal(value, type);
+  if (type.kind === "string" && type.booleanTexts !== undefined) return (value) => withBooleanTexts(type, value);
+  const timeClass = type.kind === "date" ? type.timeClass : undefined;
   const isNative = source === "json" && (isNumeric(type.kind) || type.kind === "boolean");
   const keepsStrings = source === "columnar" && type.allowsString === true;
   const parse = isNative ? undefined : keepsStrings ? String : textParser(type);
@@ -66,22 +69,36 @@ function scalarConverter(type: ValueType, source: Source): Converter {
   if (parse === undefined) return (value) => value;
   return (value) => {
     if (typeof value === "string") return parse(value);
+    if (timeClass !== undefined) return asTimeClass(value, timeClass);
     return type.kind === "bigint" && Number.isSafeInteger(value) ? BigInt(value as number) : value;
   };
 }
 
+/** Replaces each boolean that `z.stringbool` is going to check by its text, without modifying the value. */
+export function withBooleanTexts(type: ValueType, value: unknown): unknown {
+  if (typeof value === "boolean") return (type.kind === "string" && type.booleanTexts?.[Number(value)]) || value;
+  if (type.kind === "list" && Array.isArray(value)) return value.map((item) => withBooleanTexts(type.item, item));
+  if (type.kind !== "struct" || !isRecord(value)) return value;
+  const present = type.fields.filter(({ name }) => fieldOf(value, name) !== undefined);
+  return {
+    ...value,
+    ...Object.fromEntries(present.map((field) => [field.name, withBooleanTexts(field.type, value[field.name])])),
+  };
+}
+
 function structConverter({ fields, isTuple }: StructType, converterOf: (type: ValueType) => Converter): Converter {
-  const converters = fields.map(({ name, type }) => [name, converterOf(type)] as const);
+  const converters = fields.map(({ name, type }) => [name, converterOf(type), type.isExact] as const);
   if (isTuple === true)
     return (value) =>
       itemsOf(value)?.map((item, at) => (at < fields.length ? converters[at]![1](item) : item)) ?? value;
   return (value) => {
     if (!isRecord(value)) return value;
     // The reader has just created the object, so it can be modified.
-    for (const [name, convert] of converters) {
+    for (const [name, convert, isExact] of converters) {
       const field = fieldOf(value, name);
       const converted = convert(field);
-      if (converted !== field) value[name] = converted;
+      if (converted === undefined && isExact === true) delete value[name];
+      else if (converted !== field) value[name] = converted;
     }
     return value;
   };

@@ -15,6 +15,7 @@ import {
   type StructType,
   tupleType,
   typeOfPart,
+  typeOfStored,
   UNKNOWN_TYPE,
   type ValueType,
 } from "./type.js";
@@ -59,6 +60,8 @@ interface Definition
   readonly rest?: ZodSchema | null;
   readonly options: readonly ZodSchema[];
   getter(): ZodSchema;
+  /** The `encode` function of a codec. */
+  readonly reverseTransform?: (value: unknown, payload: object) => unknown;
 }
 
 /** Readers convert values to the schema's input, and writers store its output. */
@@ -69,6 +72,11 @@ type Ancestors = ReadonlyMap<ZodSchema, number>;
 
 /** The built-in classes whose instances a column can hold. */
 const STORABLE_CLASS = /^(?:Object|Map|Set|\w*Array)$/;
+const TEMPORAL_COLUMNS: Readonly<Record<string, ScalarType>> = {
+  "Temporal.Instant": { kind: "date", timeClass: "Instant" },
+  "Temporal.PlainDate": { kind: "date", timeClass: "PlainDate", stored: "date" },
+  "Temporal.PlainDateTime": { kind: "date", timeClass: "PlainDateTime", stored: "local_timestamp_us" },
+};
 const UNCHECKED_SCALARS = new Set(["string", "number", "bigint", "boolean", "date"]);
 
 /** Whether a value is a schema of zod 4 or `zod/mini`. */
@@ -120,9 +128,12 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     case "string":
       return stringType(def);
     case "bigint":
+      return def.format === "uint64" ? typeOfStored("uint64") : { kind: "bigint" };
     case "boolean":
+      return { kind: "boolean" };
     case "date":
-      return { kind: def.type };
+      // zod gets the value as it was read, so that the result is its own.
+      return def.coerce === true && side === "in" ? { kind: "unknown" } : { kind: "date" };
     case "template_literal":
       return { kind: "string" };
     case "number":
@@ -142,7 +153,7 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     case "nullable":
       return { ...typeOf(def.innerType), isNullable: true };
     case "optional":
-      return { ...typeOf(def.innerType), isOptional: true };
+      return { ...typeOf(def.innerType), isOptional: true, ...(isExactOptional(schema) && { isExact: true }) };
     case "default":
     case "prefault":
       return { ...typeOf(def.innerType), isOptional: side === "in" };
@@ -154,7 +165,7 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     case "lazy":
       return typeOf(def.getter());
     case "pipe":
-      return typeOf(def[side]);
+      return side === "in" ? withBooleanTexts(typeOf(def.in), def) : typeOf(def.out);
     case "array":
       return { kind: "list", item: childType(def.element) };
     case "set":
@@ -181,6 +192,17 @@ function typeOfDefinition(schema: ZodSchema, side: Side, ancestors: Ancestors, d
     default:
       return def.type === "custom" ? typeOfInstance(schema) : UNKNOWN_TYPE;
   }
+}
+
+function isExactOptional({ _zod }: ZodSchema): boolean {
+  return (_zod as { traits?: ReadonlySet<string> }).traits?.has("$ZodExactOptional") === true;
+}
+
+/** A codec from text to booleans, as `z.stringbool` is, also takes the booleans that it has made, which files and rows have. */
+function withBooleanTexts(type: ValueType, { out, reverseTransform: encode }: Definition): ValueType {
+  if (type.kind !== "string" || encode === undefined || out._zod.def.type !== "boolean") return type;
+  const textOf = (value: boolean) => String(encode(value, { value, issues: [] }));
+  return { ...type, booleanTexts: [textOf(false), textOf(true)] };
 }
 
 /** As in inference, a tuple whose elements have one type is stored as a list. */
@@ -341,6 +363,8 @@ function typeOfInstance(schema: ZodSchema): ValueType {
   if (Class === undefined) return UNKNOWN_TYPE;
   if (Class.name === "Uint8Array") return { kind: "bytes" };
   if (Class.name === "Date") return { kind: "date" };
+  const temporal = String(Reflect.get(Class.prototype, Symbol.toStringTag));
+  if (Object.hasOwn(TEMPORAL_COLUMNS, temporal)) return TEMPORAL_COLUMNS[temporal]!;
   const isBuiltIn = Reflect.get(globalThis, Class.name) === Class;
   if (!isBuiltIn || STORABLE_CLASS.test(Class.name) || Class.name.endsWith("Buffer")) return UNKNOWN_TYPE;
   return { kind: "unknown", opaque: `an instance of ${Class.name}`, hasToJson: "toJSON" in Class.prototype };

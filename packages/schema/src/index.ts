@@ -2,7 +2,6 @@
 
 export { converterTo } from "./convert.js";
 export { decimalColumnType, decimalText, unscaledDecimal } from "./decimal.js";
-export { declareExactRows, exactRowsOf } from "./exact-rows.js";
 export type { ZodSchema } from "./from-zod.js";
 export {
   describeIssue,
@@ -16,17 +15,17 @@ export { TypeInference } from "./infer.js";
 export { toJsonText } from "./json-values.js";
 export { withTimeZone } from "./local-times.js";
 export { parseJson } from "./parse-json.js";
-export { type RoundedTarget, roundedColumnProblem, roundingReporter } from "./rounded-columns.js";
+export { type RoundedTarget, roundedColumnProblem, savedTimeReporter } from "./rounded-columns.js";
 export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
 export type { FieldChecks } from "./simple-checks.js";
 export { simpleChecks } from "./simple-checks.js";
 export type { Destination } from "./storable.js";
 export { requireStorable } from "./storable.js";
 export { storedRow, withJsonResults } from "./stored-row.js";
-export { tickOf, ticksOfTime, timeReader } from "./stored-times.js";
+export { asTimeClass, storedTimeOf, tickOf, ticksOfTime, timeReader } from "./stored-times.js";
 export type { StoredType } from "./stored-type.js";
 export { isTemporal } from "./stored-type.js";
-export { asStoredDate } from "./temporal-columns.js";
+export { asStoredDate, hasNanoseconds } from "./temporal-columns.js";
 export { BOOLEAN_TEXTS, CODE_TEXT, formatScalar, INTEGER_TEXT, NUMBER_TEXT, textParser } from "./text-values.js";
 export type { DecimalType, Field, ScalarKind, StructType, ValueType } from "./type.js";
 export {

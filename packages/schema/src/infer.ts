@@ -7,7 +7,7 @@
 
 import { VolleyError } from "volley";
 import { describeRecord, describeValueAt } from "volley/internal";
-import { temporalAdvice, temporalTypeOfValue } from "./temporal-columns.js";
+import { hasNanoseconds, temporalAdvice, temporalTypeOfValue } from "./temporal-columns.js";
 import { tupleType, UNKNOWN_TYPE, type ValueType } from "./type.js";
 import { childPath, kindOf } from "./values.js";
 
@@ -19,12 +19,18 @@ const DEPTH_MAX = 64;
 /** The kinds of numbers and of bigints, by their `width`. */
 const NUMBER_KINDS = ["int32", "safeint", "number"] as const;
 const WIDEST = 2;
+/** The types of PlainDates, of PlainDateTimes and of instants. Each also holds the values of those before it, in UTC. */
+const TIME_TYPES = [
+  { kind: "date", stored: "date" },
+  { kind: "date", stored: "local_timestamp_us" },
+  { kind: "date" },
+] as const;
 
 /** What is known about the values at one path. `example` is one of them, for error messages. */
 type Summary = { readonly example: unknown } & (
   | { readonly kind: "null" | "unsupported" | "string" | "boolean" | "bytes" }
-  /** `areDays` means that all values are PlainDates. */
-  | { readonly kind: "date"; areDays: boolean }
+  /** `width` is an index of `TIME_TYPES`. */
+  | { readonly kind: "date"; width: number; hasNanoseconds: boolean }
   | { readonly kind: "number" | "bigint"; width: number }
   | { readonly kind: "struct"; readonly fields: Map<string, Summary> }
   /** Arrays that have all had the same length so far. */
@@ -45,6 +51,8 @@ export interface InferenceOptions {
   readonly integers?: boolean;
   /** Whether the values are rows. Rows that are short arrays of one length are tuples, whatever their elements. */
   readonly isRow?: boolean;
+  /** Whether Temporal values are the timestamps of SQL, which have microseconds. The clock gives them nanoseconds. */
+  readonly roundsTemporal?: boolean;
 }
 
 /**
@@ -98,7 +106,7 @@ export class TypeInference {
     if (summary.kind === "number" || summary.kind === "bigint") {
       if (summary.width < WIDEST) summary.width = Math.max(summary.width, widthOf(value as number | bigint));
     } else if (summary.kind === "date") {
-      summary.areDays &&= isDay(value);
+      this.#addTime(summary, value);
     } else if (summary.kind === "struct") {
       const { fields } = summary;
       for (const [name, field] of Object.entries(value))
@@ -114,6 +122,12 @@ export class TypeInference {
     return summary;
   }
 
+  #addTime(summary: Summary & { kind: "date" }, value: unknown): void {
+    if (summary.width < WIDEST) summary.width = Math.max(summary.width, widthOfTime(value));
+    if (value instanceof Date || this.#options.roundsTemporal !== true)
+      summary.hasNanoseconds ||= hasNanoseconds(value);
+  }
+
   #typeOf(summary: Summary, path: string): ValueType {
     const { integers = false, isRow = false } = this.#options;
     switch (summary.kind) {
@@ -122,7 +136,7 @@ export class TypeInference {
       case "number":
         return { kind: integers ? NUMBER_KINDS[summary.width]! : "number" };
       case "date":
-        return summary.areDays ? { kind: "date", stored: "date" } : { kind: "date" };
+        return { ...TIME_TYPES[summary.width]!, ...(summary.hasNanoseconds && { isWide: true }) };
       case "bigint":
         return { kind: "bigint", isWide: summary.width === WIDEST };
       case "struct": {
@@ -171,14 +185,15 @@ function emptySummary(example: unknown): Summary {
   if (Array.isArray(example) && example.length > 0 && example.length <= TUPLE_LENGTH_MAX)
     return { kind: "tuple", elements: Array.from(example, () => NULL), example };
   if (kind === "number" || kind === "bigint") return { kind, width: widthOf(example as number | bigint), example };
-  if (kind === "date") return { kind, areDays: isDay(example), example };
+  if (kind === "date") return { kind, width: widthOfTime(example), hasNanoseconds: false, example };
   if (kind === "list") return { kind, item: NULL, example };
   if (kind === "map") return { kind, key: NULL, value: NULL, example };
   return kind === "struct" ? { kind, fields: new Map(), example } : { kind, example };
 }
 
-function isDay(value: unknown): boolean {
-  return temporalTypeOfValue(value) === "PlainDate";
+function widthOfTime(value: unknown): number {
+  const type = temporalTypeOfValue(value);
+  return type === "PlainDate" || type === "PlainDateTime" ? Number(type === "PlainDateTime") : WIDEST;
 }
 
 function widthOf(value: number | bigint): number {
@@ -215,7 +230,9 @@ function mergeContainers(a: Summary, b: Summary, widens: boolean): Summary | und
 }
 
 function mergeScalars(a: Summary, b: Summary, widens: boolean): Summary | undefined {
-  if (a.kind === "date" && b.kind === "date") return a.areDays ? b : a;
+  if (a.kind === "date" && b.kind === "date")
+    return { ...a, width: Math.max(a.width, b.width), hasNanoseconds: a.hasNanoseconds || b.hasNanoseconds };
+  if (a.kind === "date" || b.kind === "date") return undefined;
   if (!("width" in a && "width" in b)) return a.kind === b.kind ? a : undefined;
   if (a.kind === b.kind) return a.width < b.width ? b : a;
   const [number, bigint] = a.kind === "number" ? [a, b] : [b, a];

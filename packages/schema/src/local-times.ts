@@ -1,12 +1,14 @@
-/** Reads times without a zone in the time zone of a SQL session. */
+/** Reads times without a zone in the time zone of a reader or of a SQL session. */
 
+import { exactDate, nanosecondsOf } from "volley/internal";
 import type { ValueType } from "./type.js";
 
 const MS_PER_DAY = 86_400_000;
 
 /** Returns a type whose Dates are parsed from text in `timeZone`, unless the text has its own. */
 export function withTimeZone(type: ValueType, timeZone: string): ValueType {
-  if (type.kind === "date") return { ...type, timeZone };
+  // A day, and the time on a wall clock, are no instants.
+  if (type.kind === "date") return /^(date|local)/.test(type.stored ?? "") ? type : { ...type, timeZone };
   if (type.kind === "list") return { ...type, item: withTimeZone(type.item, timeZone) };
   if (type.kind === "map") return { ...type, value: withTimeZone(type.value, timeZone) };
   if (type.kind !== "struct") return type;
@@ -33,6 +35,6 @@ export function localTimeConverter(timeZone: string): (local: Date) => Date {
     dayToOffsets.set(day, offsets);
     const [before, after] = offsets;
     const isAfter = before !== after && offsetAt(ms - before) !== before && offsetAt(ms - after) === after;
-    return new Date(ms - (isAfter ? after : before));
+    return exactDate(ms - (isAfter ? after : before), nanosecondsOf(local));
   };
 }

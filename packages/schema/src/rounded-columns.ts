@@ -1,34 +1,29 @@
-/** A reader reports each column whose values lose digits in JavaScript, and a writer refuses to store them in place of the exact ones. */
+/**
+ * Keeps a save from storing rounded values in place of exact ones. A decimal is rounded when it is read as a number. A time
+ * has been rounded on the way, as by `new Date(time)`, if its column had digits below a millisecond and is saved with none.
+ */
 
-import { type RoundingReport, warnOnce } from "volley/internal";
+import type { RDD } from "volley";
+import {
+  digitsReporter,
+  nanosecondsOf,
+  nodeOf,
+  type RoundingReport,
+  roundingReportsOf,
+  savedDigitsOf,
+} from "volley/internal";
+import { asStoredDate } from "./temporal-columns.js";
 
-/** The column that is being read. */
-export interface ReadColumn {
-  readonly name: string;
-  /** Whether the user's schema asks for a Date or a number, and so accepts the rounding. */
-  readonly isDeclared: boolean;
-}
-
-type Values = "timestamps" | "decimals";
-
-const AS_DECLARED = ", as its schema declares it,";
-const REPORT = new RegExp(String.raw`^column ("(?:[^"\\]|\\.)*")(${AS_DECLARED})? has (timestamps|decimals) `);
-
-const LOSSES: Readonly<Record<Values, string>> = {
-  timestamps: "with digits below a millisecond, which a Date cannot hold, so they were rounded down",
-  decimals: "with more digits than a number holds, so they were rounded",
-};
-const REMEDIES: Readonly<Record<Values, string>> = {
-  timestamps: "To keep all digits, read the column as text: with z.iso.datetime() in a schema, or with a cast in SQL",
-  decimals: "To keep all digits, cast the value to VARCHAR. To accept the rounding, cast it to DOUBLE",
-};
-
-/** Returns the function by which a task reports that it has rounded a value of the column. */
-export function roundingReporter(values: Values, column?: ReadColumn): () => void {
-  const declared = column?.isDeclared === true ? AS_DECLARED : "";
-  const subject = column === undefined ? "the input" : `column ${JSON.stringify(column.name)}${declared}`;
-  const message = `${subject} has ${values} ${LOSSES[values]}. ${REMEDIES[values]}`;
-  return () => warnOnce("PRECISION_LOST", message);
+/** Returns the function to which a writer passes each time that it stores at `path`. */
+export function savedTimeReporter(path: string): (time: unknown) => void {
+  const exact = digitsReporter({ column: path, event: "savedExactTime" });
+  const whole = digitsReporter({ column: path, event: "savedWholeTime" });
+  return (time) => {
+    const hasDigits =
+      typeof time === "string" ? /\.\d{3}0*[1-9]/.test(time) : nanosecondsOf(asStoredDate(time) as Date) !== 0;
+    if (hasDigits) exact();
+    else whole();
+  };
 }
 
 export interface RoundedTarget {
@@ -43,21 +38,34 @@ export interface RoundedTarget {
 
 /** Returns the message of ROUNDED_COLUMN_SAVED, if a save would replace exact values with rounded ones, or match rows by them. */
 export async function roundedColumnProblem(
-  reports: readonly RoundingReport[],
+  rows: RDD<unknown>,
   { method, columns, key = [], replaces }: RoundedTarget,
 ): Promise<string | undefined> {
-  for (const report of reports) {
-    const [, quoted, declared, values] = REPORT.exec(report.message) ?? [];
-    if (quoted === undefined) continue;
-    const isNamed = (name: string) => name.toLowerCase() === (JSON.parse(quoted) as string).toLowerCase();
-    const types = values === "timestamps" ? /timestamp/i : /decimal|numeric/i;
-    if (!columns.some(({ name, type }) => isNamed(name) && types.test(type))) continue;
-    const problem = `${method}: the ${values} of the column ${quoted} were rounded when they were read`;
-    const remedy = values === "timestamps" ? REMEDIES.timestamps : "To keep all digits, cast the value to VARCHAR";
+  const saved = savedDigitsOf(nodeOf(rows));
+  for (const report of roundingReportsOf(nodeOf(rows))) {
+    const name = report.column.toLowerCase();
+    const isNamed = (other: string) => other.toLowerCase() === name;
+    const isTime = report.event === "readExactTime";
+    const parts = saved.filter(
+      ({ column }) => isNamed(column.slice(0, name.length)) && /^(\.|\[|$)/.test(column.slice(name.length)),
+    );
+    const isRounded = isTime
+      ? parts.length > 0 && parts.every(({ event }) => event === "savedWholeTime")
+      : columns.some((column) => isNamed(column.name) && /decimal|numeric/i.test(column.type));
+    if (!isRounded) continue;
+    const quoted = JSON.stringify(report.column);
+    const problem = isTime
+      ? `${method}: the times of the column ${quoted} have lost their digits below a millisecond`
+      : `${method}: the decimals of the column ${quoted} were rounded when they were read`;
+    const remedy = isTime
+      ? "Pass each Date on as it is, since new Date(date), structuredClone, toISOString and setters drop those digits"
+      : "To keep all digits, cast the value to VARCHAR";
     if (key.some(isNamed)) return `${problem}, so as a key they would match other rows, or none. ${remedy}`;
-    if (declared !== undefined || !(await replaces(report))) continue;
-    const consent = values === "timestamps" ? "z.date()" : "z.number()";
-    return `${problem}, and would replace the exact ones. ${remedy}. To accept the rounding, declare it as ${consent} in the reader's schema`;
+    if (report.event === "roundedDeclaredDecimal" || !(await replaces(report))) continue;
+    const consent = isTime
+      ? 'give the context the option warnings: { ROUNDED_COLUMN_SAVED: "ignore" }'
+      : "declare it as z.number() in the reader's schema";
+    return `${problem}, and would replace the exact ones. ${remedy}. To accept the rounding, ${consent}`;
   }
   return undefined;
 }

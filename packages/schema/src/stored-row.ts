@@ -1,13 +1,28 @@
 /** Prepares a row for a writer: it replaces the instances that have a `toJSON` method, and applies the user's schema. */
 
+import { withBooleanTexts } from "./convert.js";
 import type { ZodSchema } from "./from-zod.js";
-import { describeIssue } from "./from-zod.js";
+import { describeIssue, typeOfSchema } from "./from-zod.js";
 import { asStoredDate, temporalTypeOfValue } from "./temporal-columns.js";
+import type { ValueType } from "./type.js";
 import { kindOf } from "./values.js";
 
 const DEPTH_MAX = 512;
 /** Ends the walk of a circular row, which the writer then reports. */
 class TooDeep extends Error {}
+
+const schemaToInput = new WeakMap<ZodSchema, ValueType | undefined>();
+
+function inputWithBooleanTexts(schema: ZodSchema): ValueType | undefined {
+  const type = typeOfSchema(schema, "in");
+  const hasTexts = (part: ValueType): boolean =>
+    part.kind === "struct"
+      ? part.fields.some((field) => hasTexts(field.type))
+      : part.kind === "list"
+        ? hasTexts(part.item)
+        : "booleanTexts" in part;
+  return hasTexts(type) ? type : undefined;
+}
 
 /**
  * Returns the row that a writer stores.
@@ -16,8 +31,9 @@ class TooDeep extends Error {}
  * @example storedRow(Order, row, (problem) => new VolleyError("INVALID_DATA", problem))
  */
 export function storedRow(schema: ZodSchema | undefined, row: unknown, invalid: (problem: string) => Error): unknown {
-  const converted = withJsonResults(row);
-  if (schema === undefined) return converted;
+  if (schema === undefined) return withJsonResults(row);
+  const input = schemaToInput.getOrInsertComputed(schema, inputWithBooleanTexts);
+  const converted = withJsonResults(input === undefined ? row : withBooleanTexts(input, row));
   const result = schema.safeParse(converted);
   if (result.success) return withJsonResults(result.data);
   // The schema may ask for the instance itself, and convert it in its own way.

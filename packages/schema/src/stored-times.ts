@@ -1,9 +1,16 @@
 /** Converts between the integers in which columns store dates and timestamps, and Dates or ISO 8601 text. */
 
-import { parseIsoDate } from "volley/internal";
-import { roundingReporter } from "./rounded-columns.js";
+import {
+  dateOfNanoseconds,
+  digitsReporter,
+  epochNanosecondsOf,
+  nanosecondsOf,
+  parseIsoDate,
+  type TimeClass,
+  timeOfDate,
+} from "volley/internal";
 import type { StoredType } from "./stored-type.js";
-import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
+import { asStoredDate } from "./temporal-columns.js";
 import type { ScalarType, ValueType } from "./type.js";
 import { isValidDate } from "./values.js";
 
@@ -18,7 +25,7 @@ export function tickOf(stored: StoredType): bigint {
 
 /**
  * Returns a function that converts a count of `tick` nanoseconds since 1970. The result is ISO 8601 text with all digits
- * if `requested` is a string type. Otherwise it is a Date, and the driver warns if that drops digits of `column`.
+ * if `requested` is a string type. Otherwise it is a Date, which keeps them too. The driver learns whether `column` has any.
  *
  * @example timeReader(1000n, { kind: "string" })(1n) // "1970-01-01T00:00:00.000001Z"
  */
@@ -32,16 +39,26 @@ export function timeReader(
     const milliseconds = Number(tick / MILLISECOND);
     return (ticks) => new Date(Number(ticks) * milliseconds);
   }
-  const isDeclared = requested.kind === "date";
-  const report = roundingReporter("timestamps", column === undefined ? undefined : { name: column, isDeclared });
+  const report = column === undefined ? undefined : digitsReporter({ column, event: "readExactTime" });
   const perMillisecond = MILLISECOND / tick;
   return (stored) => {
     const ticks = BigInt(stored);
-    const rest = ticks % perMillisecond;
-    const date = new Date(Number(ticks / perMillisecond - (rest < 0n ? 1n : 0n)));
-    if (rest !== 0n && isValidDate(date)) report();
+    if (ticks % perMillisecond === 0n) return new Date(Number(ticks / perMillisecond));
+    const date = dateOfNanoseconds(ticks * tick);
+    if (nanosecondsOf(date) !== 0) report?.();
     return date;
   };
+}
+
+/** Returns a Date as a value of the class that a schema asks for. Any other value stays, and so does a PlainDate's time of day. */
+export function asTimeClass(value: unknown, timeClass: TimeClass): unknown {
+  if (!isValidDate(value) || (timeClass === "PlainDate" && epochNanosecondsOf(value) % DAY !== 0n)) return value;
+  return timeOfDate(value, timeClass);
+}
+
+/** Returns the column of a Parquet or Arrow file for a type of the kind `date`. */
+export function storedTimeOf({ stored = "timestamp_us", isWide }: ScalarType): StoredType {
+  return isWide === true ? (stored.replace("_us", "_ns") as StoredType) : stored;
 }
 
 function textReader(tick: bigint, { stored, fractionDigits }: ScalarType) {
@@ -61,13 +78,15 @@ function textReader(tick: bigint, { stored, fractionDigits }: ScalarType) {
   };
 }
 
-/** Returns a Date, an Instant, a PlainDate or ISO 8601 text as a count of `tick` nanoseconds since 1970, or undefined if that is not exact. */
+/**
+ * Returns a Date, a Temporal value or ISO 8601 text as a count of `tick` nanoseconds since 1970, or undefined if that is not
+ * exact. A timestamp rounds down the digits below a millisecond that it has no room for, except those of text.
+ */
 export function ticksOfTime(time: unknown, tick: bigint): bigint | undefined {
-  const value = !(time instanceof Date) && isTemporalTime(time) ? temporalIsoText(time) : time;
-  const date = typeof value === "string" ? parseIsoDate(value) : value;
-  const extraDigits = typeof value === "string" ? (/\.\d{3}(\d*[1-9])/.exec(value)?.[1] ?? "") : "";
-  if (!isValidDate(date) || extraDigits.length > 6) return undefined;
-  const nanoseconds =
-    BigInt(date.getTime()) * MILLISECOND + (extraDigits === "" ? 0n : BigInt(extraDigits.padEnd(6, "0")));
+  const isText = typeof time === "string";
+  const date = isText ? parseIsoDate(time) : asStoredDate(time);
+  if (!isValidDate(date) || (isText && /\.\d{9}0*[1-9]/.test(time))) return undefined;
+  const rounded = isText || tick > MILLISECOND ? 0 : nanosecondsOf(date) % Number(tick);
+  const nanoseconds = rounded === 0 ? epochNanosecondsOf(date) : epochNanosecondsOf(date) - BigInt(rounded);
   return nanoseconds % tick === 0n ? nanoseconds / tick : undefined;
 }

@@ -1,9 +1,9 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
-import { parseIsoDate } from "volley/internal";
+import { exactIsoText, parseIsoDate } from "volley/internal";
 import { normalizeDecimal, PRECISION_MAX, unscaledDecimal } from "./decimal.js";
 import { localTimeConverter } from "./local-times.js";
-import { roundingReporter } from "./rounded-columns.js";
+import { asTimeClass } from "./stored-times.js";
 import { isTemporalTime, temporalIsoText } from "./temporal-columns.js";
 import type { ValueType } from "./type.js";
 import { bytesOf, isValidDate, kindOf } from "./values.js";
@@ -41,21 +41,21 @@ const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>
   // A long id with an exponent or a point has usually been rounded by a spreadsheet.
   bigint: (text) => (INTEGER.test(text) ? BigInt(text) : text),
   boolean: (text) => BOOLEAN_TEXTS.get(text) ?? text,
-  date: parseDate,
   bytes: (text) => (text.length % 4 === 0 && BASE64.test(text) ? new Uint8Array(Buffer.from(text, "base64")) : text),
 };
 
 /** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
 export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
-  if (type.kind === "date" && type.timeZone !== undefined) return zonedDateParser(type.timeZone);
+  if (type.kind === "date") {
+    const { timeZone, timeClass } = type;
+    const parse = timeZone === undefined ? parseDate : zonedDateParser(timeZone);
+    return timeClass === undefined ? parse : (text) => asTimeClass(parse(text), timeClass);
+  }
   return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
 }
 
 function parseDate(text: string): Date | string {
-  const date = parseIsoDate(text);
-  if (date !== undefined && text.length > 23 && text[23] !== "Z" && /\.\d{3}0*[1-9]/.test(text))
-    roundingReporter("timestamps")();
-  return date ?? text;
+  return parseIsoDate(text) ?? text;
 }
 
 function zonedDateParser(timeZone: string): (text: string) => Date | string {
@@ -108,7 +108,7 @@ export function formatScalar(value: unknown): string | undefined {
     case "boolean":
       return String(value);
     case "date":
-      if (isValidDate(value)) return value.toISOString();
+      if (isValidDate(value)) return exactIsoText(value);
       return isTemporalTime(value) ? temporalIsoText(value) : undefined;
     case "bytes":
       return Buffer.from(bytesOf(value)!).toString("base64");

@@ -3,6 +3,7 @@
  * from values (infer.ts), and each reader and writer maps it to its own types.
  */
 
+import type { TimeClass } from "volley/internal";
 import { STORED_TYPE_KINDS, type StoredType } from "./stored-type.js";
 
 /** `int32` and `safeint` are numbers that are restricted to integers. `unknown` allows any value. */
@@ -14,6 +15,8 @@ interface Flags {
   readonly isNullable?: boolean;
   /** Whether the value may be undefined or missing. */
   readonly isOptional?: boolean;
+  /** @internal Whether a value that is optional must be missing rather than undefined, as for `z.exactOptional`. */
+  readonly isExact?: boolean;
   /** @internal Whether a writer must reject null and missing values, as for a NOT NULL column of a table. */
   readonly forbidsNull?: boolean;
   /** Whether the type is a union that also has a string alternative. */
@@ -28,7 +31,11 @@ export interface ScalarType extends Flags {
   readonly fractionDigits?: number;
   /** @internal The zone in which the text of a Date is read if it has none. The default is UTC. */
   readonly timeZone?: string;
-  /** Whether an inferred bigint needs more than 64 bits. */
+  /** @internal The class of `Temporal` that a schema asks for instead of a Date. */
+  readonly timeClass?: TimeClass;
+  /** @internal The strings that `z.stringbool` takes for false and for true. */
+  readonly booleanTexts?: readonly [string, string];
+  /** Whether an inferred bigint needs more than 64 bits, or an inferred time more than microseconds. */
   readonly isWide?: boolean;
   /** The different kinds of a union whose kind is therefore `unknown`. */
   readonly alternatives?: readonly ValueType["kind"][];

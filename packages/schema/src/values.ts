@@ -1,6 +1,6 @@
 /** Classifies the values in rows. Every writer uses these rules, so that all of them accept the same values. */
 
-import { isDate, isPlainObject } from "volley/internal";
+import { copyOfDate, isDate, isPlainObject } from "volley/internal";
 import { isTemporalTime } from "./temporal-columns.js";
 
 export type ValueKind = "string" | "number" | "bigint" | "boolean" | "date" | "bytes" | "list" | "struct" | "map";
@@ -87,7 +87,8 @@ export function copyOfData<T>(value: T, copies = new Map<unknown, unknown>()): T
   copies.set(value, value);
   const copy = (part: unknown) => copyOfData(part, copies);
   const entries = () => (entriesOf(value) ?? []).map(([key, part]) => [copy(key), copy(part)] as const);
-  if (kind === "date" || kind === "bytes" || ArrayBuffer.isView(value)) copies.set(value, structuredClone(value));
+  if (kind === "date") copies.set(value, copyOfDate(value as unknown as Date));
+  else if (kind === "bytes" || ArrayBuffer.isView(value)) copies.set(value, structuredClone(value));
   else if (kind === "list")
     copies.set(value, Array.isArray(value) ? value.map(copy) : new Set([...(value as Set<unknown>)].map(copy)));
   else if (kind === "map") copies.set(value, new Map(entries()));

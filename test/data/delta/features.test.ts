@@ -102,8 +102,7 @@ describe.each<[string, (table: string, options?: DeltaLogOptions) => Promise<unk
       { select: "null::struct(value blob, metadata blob) v" },
     ];
     const table = await writeTable(features("variantType"), [field("v", "variant")], commits);
-    // SQL returns a variant as its text.
-    const values = api === "read.delta" ? ["{'key': text}", "{'key': 7}"] : [{ key: "text" }, { key: 7 }];
+    const values = [{ key: "text" }, { key: 7 }];
     expect(await read(table)).toEqual([...values, null].map((v) => ({ v })));
   });
 

@@ -299,9 +299,9 @@ it("reads VARIANT values exactly, whether they are shredded or not", async () =>
     ({'a': 1.25::decimal(6, 2)}::variant), ([1234567890123456789012.345, null]::variant), (9007199254740993::variant), (null)`;
   expect(await vc.parquetFile(await copy(`from (values ${values}) t(v)`, ".parquet")).collect()).toEqual(
     [
-      { a: "12.50", b: [new Date("2026-01-05")] },
+      { a: 12.5, b: [new Date("2026-01-05")] },
       { a: "text", c: null },
-      { a: "1.25" },
+      { a: 1.25 },
       ["1234567890123456789012.345", null],
       9007199254740993n,
       null,
@@ -319,8 +319,8 @@ it("reads every primitive type of VARIANT", async () => {
     ["-9007199254740993", -9007199254740993n],
     ["0.1::double", 0.1],
     ["0.1::float", Math.fround(0.1)],
-    ["(-1.25)::decimal(9, 2)", "-1.25"],
-    ["(-1234567890123.25)::decimal(18, 2)", "-1234567890123.25"],
+    ["(-1.25)::decimal(9, 2)", -1.25],
+    ["(-1234567890123.25)::decimal(18, 2)", -1234567890123.25],
     ["(-12345678901234567890123.25)::decimal(38, 2)", "-12345678901234567890123.25"],
     ["date '1969-07-20'", new Date("1969-07-20")],
     ["timestamptz '2026-01-05 10:00:00.123Z'", new Date("2026-01-05T10:00:00.123Z")],

@@ -107,14 +107,13 @@ describe("dates and timestamps", () => {
     await expect(tooPrecise.saveAsParquetFile(newPath(), { schema })).rejects.toThrow("timestamp_us");
   });
 
-  it("cause one warning if they lose digits", async () => {
+  it("keep their digits in a Date, without a warning", async () => {
     const input = await copy(TIMES);
-    expect(await vc.parquetFile([input, await copy(TIMES)], { columns: ["us"] }).collect()).toEqual([
-      { us: new Date(-1) },
-      { us: new Date(-1) },
-    ]);
-    await session.read.parquet(input).collect();
-    expect(warnings.splice(0)).toEqual([expect.stringContaining("below a millisecond")]);
+    for (const rows of [vc.parquetFile(input), session.read.parquet(input)]) {
+      const { us } = (await rows.first()) as { us: Date };
+      expect(us.toTemporalInstant().epochNanoseconds).toBe(-1000n);
+    }
+    expect(warnings).toEqual([]);
   });
 
   it("become a DATE by a schema's metadata, unless they have a time", async () => {

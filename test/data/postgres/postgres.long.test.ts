@@ -90,7 +90,7 @@ describe("types", () => {
     expect(await sql("TABLE copied")).toBe(await sql("TABLE types"));
   });
 
-  it("keeps microseconds as text, and warns once if a Date drops them", async () => {
+  it("keeps microseconds as text and in Dates", async () => {
     await sql(`CREATE TABLE times (at timestamptz, day date, n smallint);
       INSERT INTO times VALUES ('1969-12-31 23:59:59.999999Z', '2026-03-01', 1), ('2026-03-01 10:00:00.000001Z', NULL, 2)`);
     const warnings: string[] = [];
@@ -103,8 +103,9 @@ describe("types", () => {
     expect(await vc.parquetFile(copy, { columns: ["day"] }).first()).toEqual({ day: new Date("2026-03-01") });
     await saveToPostgres(vc.parquetFile(copy, { schema }), { url, table: "times", mode: "overwrite" });
     expect([await sql("TABLE times"), warnings]).toEqual([before, []]);
-    await postgresTable(vc, { url, table: "times", partitionColumn: "n", numPartitions: 2 }).collect();
-    expect(warnings).toEqual([expect.stringContaining("below a millisecond")]);
+    const dates = postgresTable(vc, { url, table: "times", partitionColumn: "n", numPartitions: 2 });
+    await saveToPostgres(vc.parallelize(await dates.collect(), 1), { url, table: "times", mode: "overwrite" });
+    expect([await sql("TABLE times"), warnings]).toEqual([before, []]);
   });
 
   it("converts to a schema, and names the value that does not fit", async () => {
@@ -423,15 +424,21 @@ describe("writing", () => {
     expect(warnings).toEqual([warningWith("SEQUENCE_NOT_ADVANCED", "SELECT and UPDATE")]);
   });
 
-  it("stores all digits of a DataFrame, and refuses times that were rounded to Dates", async () => {
+  it("stores all digits of a DataFrame, and refuses times that were rounded on the way", async () => {
     await sql("CREATE TABLE moments (at timestamptz PRIMARY KEY, id bigint, rate numeric)");
     const session = await SqlSession.create(vc);
     const rows = session.sql(`select timestamptz '2026-01-05 10:00:00.123456+00' as "at", 9007199254740993 as id,
       0.12345678901234567891::decimal(38, 20) as rate`);
     const target = { url, table: "moments" };
     await saveToPostgres(rows, target);
-    const rounded = postgresTable(vc, target);
-    await expectRefusal("ROUNDED_COLUMN_SAVED", saveToPostgres(rounded, { ...target, mode: "overwrite" }), "z.date()");
+    await saveToPostgres(postgresTable(vc, target), { ...target, mode: "overwrite" });
+    await saveToPostgres(postgresTable(vc, target), { ...target, mode: "upsert", key: "at" });
+    const rounded = postgresTable<{ at: Date }>(vc, target).map((row) => ({ ...row, at: new Date(row.at) }));
+    await expectRefusal(
+      "ROUNDED_COLUMN_SAVED",
+      saveToPostgres(rounded, { ...target, mode: "overwrite" }),
+      "new Date(date)",
+    );
     await expectRefusal(
       "ROUNDED_COLUMN_SAVED",
       saveToPostgres(rounded, { ...target, mode: "upsert", key: "at" }),

@@ -78,6 +78,9 @@ const READ_FILES: ReadCase[] = [PATH_COLUMN, { options: { includeHidden: true } 
 const READ_TABLE = [...READ_COLUMNS, { options: { allowedRoots: ["elsewhere"] } }];
 const ZURICH = [{ city: "Zürich" }];
 
+const IN_BERLIN = { timeZone: "Europe/Berlin", schema: z.object({ due: z.date() }) };
+const DUE = [{ due: new Date("2026-01-05T09:30Z") }];
+
 const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
   csv: [
     ...READ,
@@ -89,6 +92,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     { options: { escape: "\\" }, text: 'city\n"a\\"b"\n', rows: [{ city: 'a"b' }] },
     { options: { nullValue: "NA" }, text: "city,note\nOslo,a;b\nRome,NA\n" },
     { options: { multiLine: false } },
+    { options: IN_BERLIN, text: "due\n2026-01-05 10:30\n", rows: DUE },
     { options: { skip: 1 }, text: "Towns,2026\ncity,note\nOslo,a;b\nRome,\n" },
     { options: { footer: 1 }, text: "city,note\nOslo,a;b\nRome,\nExported today\n" },
     { options: { decimal: ",", schema: z.object({ n: z.number() }) }, text: 'n\n"1.200,5"\n', rows: [{ n: 1200.5 }] },
@@ -110,6 +114,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     ...READ,
     ...READ_FILES,
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
+    { options: IN_BERLIN, text: '{"due":"2026-01-05 10:30"}', rows: DUE },
     { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
   ],
   parquet: [...READ_COLUMNS, ...READ_FILES, { options: { mergeSchema: true } }],

@@ -41,7 +41,13 @@ export const COLUMNS: readonly RouteColumn[] = [
   column("DATE", day, "'2026-01-05'", "'1969-12-31'"),
   column("TIME", z.bigint().meta({ stored: "time_us" }), "'23:59:59.999999'"),
   column("TIMESTAMP", localTime, "'1969-12-31 23:59:59.999'", "'2026-01-05 10:30'"),
-  { ...column("TIMESTAMP", localTime, "'2026-01-05 10:30:00.123456'"), warning: /below a millisecond/ },
+  column("TIMESTAMP", localTime, "'2026-01-05 10:30:00.123456'", "'1969-12-31 23:59:59.999999'"),
+  column("TIMESTAMP", z.instanceof(Temporal.PlainDateTime), "'2026-01-05 10:30:00.123456'", "'1969-12-31'"),
+  column("DATE", z.instanceof(Temporal.PlainDate), "'2026-01-05'", "'9999-12-31'"),
+  column("TIMESTAMP WITH TIME ZONE", z.date(), "'2026-01-05 10:30:00.123456+02'", "'9999-12-31 23:59:59.999999+00'"),
+  column("TIMESTAMP WITH TIME ZONE", z.instanceof(Temporal.Instant), "'2026-01-05 10:30:00.000001+02'"),
+  column("BOOLEAN", z.stringbool(), "true", "false"),
+  column("UBIGINT", z.uint64(), "18446744073709551615", "1"),
   column("TIMESTAMP WITH TIME ZONE", z.date().meta({ stored: "timestamp_us" }), "'2026-01-05 10:30:00.5+02'"),
   column("BIGINT[]", z.array(z.bigint().nullable()), "[1, NULL]", "[]"),
   column("DECIMAL(10,2)[]", z.array(decimal(10, 2)), "[19.99, 1]"),
@@ -94,7 +100,7 @@ export const DIFFERENCES: readonly Difference[] = [
   },
   {
     where: "SQL with a zod schema",
-    what: "A column has the usual type for its JavaScript values, whatever `stored` says. A `Date` that is stored without a zone is a TIMESTAMP.",
+    what: "A column has the usual type for its JavaScript values, whatever `stored` says, except for `uint64`. A `Date` that is stored without a zone is a TIMESTAMP.",
     changes: "type",
     applies: (type, hop) =>
       hop.hasSchema && (readsWithSql(hop) || writesWithSql(hop)) && /TINYINT|SMALLINT|\bU|FLOAT|DATE/.test(type),

@@ -51,6 +51,7 @@ describe("a rounded column", () => {
   const orders = () => session.sql(`select 1 as id, timestamptz '${EXACT}' as created`);
   const AsText = z.object({ id: z.number(), created: z.iso.datetime() });
   const AsDate = z.object({ id: z.number(), created: z.date() });
+  const round = (order: Order) => ({ ...order, created: new Date(order.created) });
 
   it.each([
     ["delta", "deltaTable", "saveAsDeltaTable"],
@@ -59,24 +60,17 @@ describe("a rounded column", () => {
     const path = newPath();
     await orders().write[format](path);
     const read = (schema?: z.ZodType<Order>) => shared.vc[reader]<Order>(path, { schema });
-    const cached = read().cache();
+    const cached = read(AsDate).map(round).cache();
     await cached.collect();
-    await expectRefusal(
-      "ROUNDED_COLUMN_SAVED",
-      cached[writer](path, OVERWRITE),
-      '"created"',
-      "z.iso.datetime()",
-      "z.date()",
-    );
+    await expectRefusal("ROUNDED_COLUMN_SAVED", cached[writer](path, OVERWRITE), '"created"', "new Date(date)");
     const other = newPath();
     await orders().write[format](other);
     await cached[writer](other, OVERWRITE);
-    await read(AsText)[writer](path, OVERWRITE);
+    for (const schema of [AsText, AsDate, undefined]) await read(schema)[writer](path, OVERWRITE);
     expect(await read(AsText).collect()).toEqual([{ id: 1, created: EXACT }]);
     await cached.unpersist();
-    await read()[writer](path, { mode: "append" });
-    await read(AsDate)[writer](path, OVERWRITE);
-    expect((await read(AsText).first()).created).toBe("2026-01-05T10:00:00.123000Z");
+    await read().map(round)[writer](path, { mode: "append" });
+    expect(await read().distinct().count()).toBe(2);
   });
 
   it("may overwrite its source under another name or type", async () => {
@@ -92,11 +86,20 @@ describe("a rounded column", () => {
   it("is no key of an upsert, even with a schema", async () => {
     const [path, target] = [newPath(), newPath()];
     for (const each of [path, target]) await orders().write.delta(each);
-    const upsert = (schema: z.ZodType<Order> | undefined, key: keyof Order) =>
-      DeltaTable.forPath(session, target).upsert(shared.vc.deltaTable<Order>(path, { schema }), { key });
-    await expectRefusal("ROUNDED_COLUMN_SAVED", upsert(AsDate, "created"), "as a key", "z.iso.datetime()");
-    await upsert(AsText, "created");
-    await upsert(undefined, "id");
+    const read = (schema?: z.ZodType<Order>) => shared.vc.deltaTable<Order>(path, { schema });
+    const upsert = (rows: RDD<Order>, key: keyof Order) => DeltaTable.forPath(session, target).upsert(rows, { key });
+    await expectRefusal(
+      "ROUNDED_COLUMN_SAVED",
+      upsert(read(AsDate).map(round), "created"),
+      "as a key",
+      "new Date(date)",
+    );
+    for (const schema of [AsText, AsDate, undefined]) await upsert(read(schema), "created");
+    await upsert(
+      read().filter(({ created }) => created < new Date(0)),
+      "created",
+    );
+    await upsert(read().map(round), "id");
     expect(await shared.vc.deltaTable(target).count()).toBe(1);
   });
 
@@ -121,7 +124,11 @@ it.each([
 it("a writer that stores text gets all digits of a DataFrame", async () => {
   const rows = session.sql("select 9007199254740993 as id, [timestamptz '2026-01-05 10:00:00.123456+00'] as times");
   const exact = await (rows as unknown as { exactRdd(options: object): Promise<RDD<unknown>> }).exactRdd({});
-  expect(await exact.collect()).toEqual([{ id: 9007199254740993n, times: ["2026-01-05T10:00:00.123456Z"] }]);
+  const path = newPath();
+  await exact.saveAsJsonFile(path);
+  expect(await shared.vc.textFile(path).collect()).toEqual([
+    '{"id":9007199254740993,"times":["2026-01-05T10:00:00.123456Z"]}',
+  ]);
 });
 
 it("z.date() reads a time without a zone in that of the session", async () => {

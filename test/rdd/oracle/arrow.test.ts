@@ -84,7 +84,7 @@ onEveryMaster(
       };
       const table = await toArrow([{ id: undefined }, {}, full], undefined, 5);
       expect(typesOf(table)).toEqual([
-        ...["id: Int64", "name: Utf8", "ok: Bool", "at: Timestamp<MILLISECOND, UTC>", "raw: Binary"],
+        ...["id: Int64", "name: Utf8", "ok: Bool", "at: Timestamp<MICROSECOND, UTC>", "raw: Binary"],
         ...["tags: List<Utf8>", "place: Struct<{lat:Float64}>", "counts: Map<{key:Utf8, value:Float64}>", "none: Null"],
       ]);
       const nulls = Object.fromEntries(Object.keys(full).map((name) => [name, null]));

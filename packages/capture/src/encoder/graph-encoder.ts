@@ -11,6 +11,7 @@ import type { NodeDescription, SpecialDescription } from "@volley/engine/closure
 import { EnvelopeWriter } from "@volley/engine/closure/envelope-writer.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { isDatePrototype } from "@volley/engine/lib/values/exact-dates.js";
 import { DATE_PROTOTYPE, isFakeDate } from "@volley/engine/lib/values/fake-dates.js";
 import { shareWritableGlobals } from "../functions/bindings.js";
 import { FunctionCapturer } from "../functions/function-nodes.js";
@@ -203,8 +204,9 @@ export class GraphEncoder {
         what: "a result of JSON.rawJSON",
         hint: "Capture its text, and call JSON.rawJSON in the function.",
       });
-    const prototype = isFakeDate(value) ? DATE_PROTOTYPE : originalPrototypeOf(value);
-    if (prototype !== Object.prototype && prototype !== null) {
+    const isDate = isFakeDate(value) || (value instanceof Date && isDatePrototype(Object.getPrototypeOf(value)));
+    const prototype = isDate ? DATE_PROTOTYPE : originalPrototypeOf(value);
+    if (prototype !== Object.prototype && prototype !== null && !isDate) {
       if (describeEnumMember(this.#run, node, value, prototype)) return;
       if (describeRebuiltObject(this.#run, node, value)) return;
       const problem = unserializableReason(value);

@@ -4,6 +4,7 @@ import { types } from "node:util";
 import { ATTRIBUTE, ATTRIBUTE_PLAIN, INTEGRITY_LEVEL, NODE } from "@volley/engine/closure/envelope-format.js";
 import type { NodeDescription, SpecialDescription } from "@volley/engine/closure/envelope-writer.js";
 import { HOLE_MARK } from "@volley/engine/closure/envelope-writer.js";
+import { nanosecondsOf } from "@volley/engine/lib/values/exact-dates.js";
 import { DATE_PROTOTYPE, isFakeDate } from "@volley/engine/lib/values/fake-dates.js";
 import { isIndex, type OwnKey } from "@volley/engine/lib/values/own-properties.js";
 import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
@@ -44,8 +45,10 @@ export function kindOf(value: object, reach: Reach, namedProperties: (value: obj
 }
 
 function dateKind(date: Date): Kind {
+  const time = Date.prototype.getTime.call(date);
+  const nanoseconds = nanosecondsOf(date);
   return {
-    own: { kind: NODE.date, numbers: [Date.prototype.getTime.call(date)] },
+    own: { kind: NODE.date, numbers: nanoseconds === 0 ? [time] : [time, nanoseconds] },
     prototype: DATE_PROTOTYPE,
     skip: (key) => key === "constructor" && isFakeDate(date),
   };

@@ -7,7 +7,7 @@
 import { types } from "node:util";
 import { VIEW_CLASSES } from "@volley/engine/columnar/values/value-tags.js";
 import { KeyMap } from "@volley/engine/lib/keys/key-map.js";
-import { DATE_PROTOTYPE } from "@volley/engine/lib/values/fake-dates.js";
+import { isDatePrototype } from "@volley/engine/lib/values/exact-dates.js";
 import { isBareArray, keysBesideElements } from "@volley/engine/lib/values/own-properties.js";
 import { isSparseArray } from "@volley/engine/lib/values/sparse-arrays.js";
 
@@ -41,7 +41,7 @@ function isPlainBuiltin(value: object, prototype: object, children: object[], na
   if (prototype === Map.prototype || prototype === KeyMap.prototype)
     return types.isMap(value) && scanMap(value, children);
   if (prototype === Set.prototype) return types.isSet(value) && scanSet(value, children);
-  if (prototype === DATE_PROTOTYPE) return types.isDate(value) && isBare(value);
+  if (isDatePrototype(prototype)) return types.isDate(value) && isBare(value);
   if (prototype === ArrayBuffer.prototype) return isOwnBuffer(value);
   return viewPrototypes.has(prototype) && ArrayBuffer.isView(value) && scanView(value, prototype, children);
 }

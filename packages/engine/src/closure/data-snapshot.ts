@@ -6,6 +6,7 @@
 // biome-ignore lint/correctness/noNodejsModules: these are pure tests, which unlike `instanceof` ignore the prototype
 import { types } from "node:util";
 import { hashDouble } from "../lib/keys/hash.js";
+import { nanosecondsOf } from "../lib/values/exact-dates.js";
 import { isReference } from "../lib/values/plain-object.js";
 import { RecordTest } from "../lib/values/record-test.js";
 import { isSparseArray } from "../lib/values/sparse-arrays.js";
@@ -150,7 +151,7 @@ function membersOf(object: object, records: RecordTest): readonly unknown[] {
   }
   if (records.has(object)) return Object.values(object);
   if (ArrayBuffer.isView(object)) return object.byteLength === 0 ? [] : [checksumOf(wordsOf(object))];
-  if (types.isDate(object)) return [Date.prototype.getTime.call(object)];
+  if (types.isDate(object)) return [Date.prototype.getTime.call(object), nanosecondsOf(object)];
   if (types.isSet(object)) return [...Set.prototype.values.call(object)];
   const members = privateValuesOf(object);
   if (types.isMap(object)) Map.prototype.forEach.call(object, (value, key) => members.push(key, value));

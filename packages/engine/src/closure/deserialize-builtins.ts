@@ -3,6 +3,7 @@
 import { assert } from "../lib/assert.js";
 import type { ErrorCode } from "../lib/errors.js";
 import { VolleyError } from "../lib/errors.js";
+import { exactDate } from "../lib/values/exact-dates.js";
 import type { NodeKind } from "./envelope-format.js";
 import { NODE } from "./envelope-format.js";
 import type { NodeRecord, NodeValue } from "./envelope-reader.js";
@@ -20,7 +21,7 @@ const FACTORIES: Partial<Record<NodeKind, (record: NodeRecord, resolve: Resolve)
   },
   [NODE.numbers]: ({ bytes }) => Array.from(new Float64Array((bytes as Uint8Array).slice().buffer)),
   [NODE.part]: ({ numbers, slots }, resolve) => partOf(resolve(slots[0]), numbers[0]!),
-  [NODE.date]: ({ numbers }) => new Date(numbers[0]!),
+  [NODE.date]: ({ numbers }) => exactDate(numbers[0]!, numbers[1] ?? 0),
   [NODE.regexp]: ({ strings, slots }) => {
     const pattern = new RegExp(strings[0]!, strings[1]);
     pattern.lastIndex = slots[0] as number;

@@ -3,6 +3,7 @@ import { tableFromIPC } from "apache-arrow";
 import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { VolleyError } from "../lib/errors.js";
+import { dateOfNanoseconds, TIME_CLASSES, timeOfDate } from "../lib/values/time-classes.js";
 import { countRows, decodeRows, readBatches } from "./block-reader.js";
 import { BlockWriter, encodeRows } from "./block-writer.js";
 import type { ClassRegistry } from "./types.js";
@@ -621,7 +622,11 @@ const anything = fc.anything({
   withObjectString: true,
   maxDepth: 3,
 });
+const exactTime = fc
+  .oneof(fc.bigInt(-(2n ** 62n), 2n ** 62n), fc.bigInt(-(10n ** 21n), 10n ** 21n))
+  .map(dateOfNanoseconds);
 const leaf = fc.oneof(
+  exactTime,
   fc.integer(),
   fc.double(),
   fc.string(),
@@ -639,6 +644,7 @@ const sameShape = fc.oneof(
     fc.array(fc.integer()),
     fc.option(fc.tuple(fc.integer(), fc.tuple(fc.double(), fc.string({ unit: "grapheme" }))), { nil: null }),
     fc.uint8Array(),
+    ...TIME_CLASSES.map((name) => fc.option(exactTime.map((date) => timeOfDate(date, name)))),
     leaf,
   ].map((row) => fc.array(row as fc.Arbitrary<unknown>, { maxLength: 20 })),
 );

@@ -9,6 +9,7 @@
  * | float64 | Float64               | numbers
  * | bigint  | Int64                 | bigints that fit in 64 bits
  * | date    | Timestamp(ms)         | Dates; an invalid Date is the minimum int64
+ * | time    | Timestamp(ns), Date64 | Dates with digits below a millisecond, Instants, PlainDateTimes or PlainDates
  * | utf8    | Utf8                  | strings without lone surrogates
  * | struct  | Struct                | plain objects, short fixed-length arrays (tuples), instances of one class
  * | list    | List                  | arrays
@@ -16,6 +17,8 @@
  * | bytes   | Binary                | Uint8Array, Buffer or ArrayBuffer
  * | any     | Binary                | anything else (value-tags.ts), including null and undefined but not "missing"
  */
+
+import type { TimeClass } from "../lib/values/time-classes.js";
 
 /** The value that an unset validity bit represents. "missing" is an array hole or an absent property. */
 export type NullKind = "none" | "null" | "undefined" | "missing";
@@ -59,7 +62,11 @@ export interface BytesType extends Nullable {
   readonly kind: "bytes";
   readonly form: BytesForm;
 }
-export type ColumnType = LeafType | StructType | ListType | VectorType | BytesType;
+export interface TimeType extends Nullable {
+  readonly kind: "time";
+  readonly form: TimeClass;
+}
+export type ColumnType = LeafType | TimeType | StructType | ListType | VectorType | BytesType;
 
 /** Fixed-length arrays up to this length are tuples, with one column per element. Longer ones are lists. */
 export const TUPLE_WIDTH_MAX = 8;
@@ -101,7 +108,8 @@ export function mergeTypes(a: ColumnType, b: ColumnType): ColumnType | undefined
     case "vector":
       return mergeVectors(a, b as VectorType, nulls);
     case "bytes":
-      return a.form === (b as BytesType).form ? a : undefined;
+    case "time":
+      return a.form === (b as BytesType | TimeType).form ? a : undefined;
     default:
       return a;
   }
@@ -152,6 +160,7 @@ export function typeKey(type: ColumnType): string {
     case "vector":
       return `${head}(${type.element}${type.width ?? ""})`;
     case "bytes":
+    case "time":
       return `${head}(${type.form})`;
     default:
       return head;

@@ -1,5 +1,6 @@
 /** Compares the results of two groupings of the same values, as loosely as right reducers need. */
 
+import { keysEqual } from "./keys/keys-equal.js";
 import { isDate, isReference } from "./values/plain-object.js";
 import { rowsEqual } from "./values/rows-equal.js";
 import { temporalTypeOf } from "./values/temporal.js";
@@ -36,7 +37,7 @@ export function resultsAgree(left: unknown, right: unknown, inputs: readonly unk
     if (isNumeral(a) && isNumeral(b)) return numbersAgree(Number(a), Number(b), here);
     if (typeof a === "string") return withShortFractions(a) === withShortFractions(b as string);
     if (!isReference(a) || !isReference(b)) return false;
-    if (isDate(a) && isDate(b)) return Object.is(a.getTime(), b.getTime());
+    if (isDate(a) && isDate(b)) return keysEqual(a, b);
     if (temporalTypeOf(a) !== undefined) return rowsEqual(a, b);
     if (isIterable(a) && isIterable(b)) return listsAgree([...a], [...b], here);
     const names = Object.keys({ ...a, ...b });

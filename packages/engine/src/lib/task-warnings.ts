@@ -54,6 +54,32 @@ export function warnIfTasksAgree(code: WarningCode, subject: string, keyToWarnin
   ]);
 }
 
+/** What a task has seen of the digits of a column that a Date or a number does not show. */
+export interface DigitsReport {
+  /** The name of the column, or for a saved value its path. */
+  readonly column: string;
+  /** `declared` decimals are those that the reader's schema asks for as numbers. */
+  readonly event: "readExactTime" | "savedExactTime" | "savedWholeTime" | "roundedDecimal" | "roundedDeclaredDecimal";
+}
+
+/** A report is sent as the subject of a finding without warnings. No other subject has a NUL. */
+const REPORT_MARK = "\0";
+
+/** Returns a function that sends the report with the result of the running task. It is cheap enough to call for every row. */
+export function digitsReporter(report: DigitsReport): () => void {
+  let reportedBy: TaskWarnings | undefined;
+  return () => {
+    if (reportedBy === thread[RUNNING_TASK_IO]) return;
+    reportedBy = thread[RUNNING_TASK_IO];
+    const subject = REPORT_MARK + JSON.stringify(report);
+    if (subject.length <= WARNING_LENGTH_MAX) reportedBy?.state.findings.add([subject, []]);
+  };
+}
+
+export function digitsReportOf([subject]: Finding): DigitsReport | undefined {
+  return subject.startsWith(REPORT_MARK) ? (JSON.parse(subject.slice(1)) as DigitsReport) : undefined;
+}
+
 /** Keeps the warnings on which all findings about a subject agree. */
 export class Findings {
   readonly #subjectToWarnings = new Map<string, Finding[1]>();

@@ -54,6 +54,8 @@ export interface ReadRecordsOptions<T> {
 export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
   /** An encoding of `textFile`. The default is UTF-8, or what a byte order mark says. Of others, only single-byte ones are split. */
   readonly encoding?: string | undefined;
+  /** The zone of the times that have none and that `schema` reads as instants, such as "America/New_York". The default is UTC. */
+  readonly timeZone?: string | undefined;
   /** Whether a value may span lines, and the elements of an array are rows. By default, the start of each file decides. */
   readonly multiLine?: boolean | undefined;
 }

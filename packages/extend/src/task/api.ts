@@ -2,6 +2,7 @@
 
 export { preloadInSlot } from "@volley/engine/closure/known-values.js";
 export { compiledSchema } from "@volley/engine/closure/zod-schemas.js";
+export { durationUnits } from "@volley/engine/columnar/duration-units.js";
 export { partsOfField, partsOfItem } from "@volley/engine/columnar/used-parts.js";
 export { copyRow } from "@volley/engine/columnar/values/row-copier.js";
 export { withArgumentCheck } from "@volley/engine/lib/arguments/argument-count.js";
@@ -12,18 +13,27 @@ export { defineErrors } from "@volley/engine/lib/errors.js";
 export { isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
 export { KeyMap } from "@volley/engine/lib/keys/key-map.js";
 export { typeOfKey } from "@volley/engine/lib/keys/key-types.js";
-export { keysEqual } from "@volley/engine/lib/keys/keys-equal.js";
+export { keysEqual, roundedKeysEqual } from "@volley/engine/lib/keys/keys-equal.js";
 export { compareValues as compareKeys } from "@volley/engine/lib/keys/ordering.js";
 export { INT32_MAX } from "@volley/engine/lib/math/int32.js";
 export { estimateSize } from "@volley/engine/lib/memory/size-estimate.js";
 export { warnInProcess } from "@volley/engine/lib/process-warnings.js";
 export { withRetries } from "@volley/engine/lib/retry.js";
-export { warnIfTasksAgree, warnOnce } from "@volley/engine/lib/task-warnings.js";
+export { type DigitsReport, digitsReporter, warnIfTasksAgree, warnOnce } from "@volley/engine/lib/task-warnings.js";
 export { ISO_DATE, parseIsoDate } from "@volley/engine/lib/text/iso-date.js";
 export { describeRecord, describeValueAt, showValue } from "@volley/engine/lib/text/show-value.js";
+export { copyOfDate, exactDate, exactIsoText, nanosecondsOf } from "@volley/engine/lib/values/exact-dates.js";
 export { isDate, isPlainObject } from "@volley/engine/lib/values/plain-object.js";
 export { rowsEqual } from "@volley/engine/lib/values/rows-equal.js";
 export { temporalTypeOf } from "@volley/engine/lib/values/temporal.js";
+export {
+  dateOfNanoseconds,
+  dateOfTime,
+  epochNanosecondsOf,
+  type TimeClass,
+  timeClassOf,
+  timeOfDate,
+} from "@volley/engine/lib/values/time-classes.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
 export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";

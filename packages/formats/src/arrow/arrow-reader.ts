@@ -17,7 +17,7 @@ import { storedTypeOf } from "./arrow-types.js";
 import { checkData } from "./check-data.js";
 import { countRowsBefore, type IpcLayout, readBlock, readLayout, schemaMessage } from "./ipc-messages.js";
 import { loadArrow } from "./load-arrow.js";
-import { type ArrowSource, describeType, nameOf, type ValueReader, valueReader } from "./to-rows.js";
+import { type ArrowSource, describeType, nameOf, unitsOf, type ValueReader, valueReader } from "./to-rows.js";
 
 /** A selected column, and the reader of its values in the current batch. */
 interface Cursor {
@@ -40,7 +40,8 @@ export const arrowReader: FormatReader<undefined> = {
     const input = openRandomAccess(file);
     try {
       const { schema } = decoding(input.path, () => readLayout(input));
-      return decoding(input.path, () => columnsOf(schema, [])).map(({ name, type, stored }) => ({
+      return decoding(input.path, () => columnsOf(schema, [])).map(({ name, type, stored, units }) => ({
+        units,
         name,
         type,
         stored,
@@ -120,6 +121,7 @@ function columnsOf(schema: Schema, cursors: Cursor[]): Column<number>[] {
     name: nameOf(field),
     type: describeType(field.type),
     stored: storedTypeOf(field.type),
+    units: unitsOf(field.type).join(", "),
     reader(type) {
       const cursor: Cursor = { column, type };
       cursors.push(cursor);

@@ -6,6 +6,7 @@ import {
   type Destination,
   decimalColumnType,
   type StoredType,
+  storedTimeOf,
   typeOfStored,
   UNKNOWN_TYPE,
   type ValueType,
@@ -52,7 +53,7 @@ export function arrowLeafTypes(arrow: Arrow, unknown: DataType): (type: LeafType
   };
   return (type) => {
     if (type.kind === "unknown") return unknown;
-    if (type.kind === "date") return storedTypes(arrow)[type.stored ?? "timestamp_ms"];
+    if (type.kind === "date") return storedTypes(arrow)[storedTimeOf(type)];
     if (type.kind === "decimal") return new Decimal(type.scale, type.precision, 128);
     return type.stored === undefined ? new scalars[type.kind]() : storedTypes(arrow)[type.stored];
   };

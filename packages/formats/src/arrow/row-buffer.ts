@@ -1,7 +1,16 @@
 /** Checks rows against the column types of a Parquet or Arrow file, and appends their values straight to Arrow's buffers. */
 
 import type { Data, DataType, RecordBatch, Schema, Struct } from "apache-arrow";
-import { childPath, entriesOf, type Field, fieldOf, kindOf, type StructType, type ValueType } from "volley/schema";
+import {
+  childPath,
+  entriesOf,
+  type Field,
+  fieldOf,
+  kindOf,
+  type StructType,
+  savedTimeReporter,
+  type ValueType,
+} from "volley/schema";
 import { compileCached } from "../base/generated-code.js";
 import {
   BytesBuffer,
@@ -213,11 +222,14 @@ function mapColumn(builder: Builder, type: ValueType & { kind: "map" }, { childr
 function scalarColumn({ arrow, size }: Builder, type: LeafType, arrowType: DataType, path: string): Column {
   const { DataType: is } = arrow;
   const encode = scalarEncoder(type);
+  const isTime = type.kind !== "decimal" && (type.stored?.includes("timestamp") ?? type.kind === "date");
+  const report = isTime ? savedTimeReporter(path) : undefined;
   const column = <B extends ColumnBuffer, V>(buffer: B, add: (buffer: B, encoded: V) => void): Column => ({
     buffer,
     append(value) {
       const encoded = encode(value);
       if (encoded === undefined) throw valueMismatch(path, type, value);
+      report?.(value);
       add(buffer, encoded as V);
     },
   });

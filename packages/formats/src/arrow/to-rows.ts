@@ -52,6 +52,15 @@ export function describeType(type: DataType): string {
   return /Binary/.test(String(type)) ? "Uint8Array" : String(type).toLowerCase();
 }
 
+/** See `ColumnInfo.units`. */
+export function unitsOf(type: DataType): string[] {
+  const { DataType: is } = loadArrow();
+  if (is.isTime(type) || is.isDuration(type)) return [["s", "ms", "us", "ns"][type.unit]!];
+  return is.isDictionary(type)
+    ? unitsOf(type.dictionary)
+    : (type.children ?? []).flatMap((field) => unitsOf(field.type));
+}
+
 function isList(type: DataType): boolean {
   const { DataType: is } = loadArrow();
   return is.isList(type) || is.isLargeList(type) || is.isFixedSizeList(type);
@@ -116,7 +125,7 @@ function presentValueReader(data: Data, path: string, origin: ArrowSource, reque
     return (index) => read(Number(values[index]));
   }
   if (is.isDate(type) || is.isTimestamp(type)) {
-    const dateOf = timeReader(nanosecondsPerTick(type), requested);
+    const dateOf = timeReader(nanosecondsPerTick(type), requested, path);
     return (index) => dateOf(values[index]);
   }
   if (is.isDecimal(type))

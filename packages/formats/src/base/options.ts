@@ -62,6 +62,7 @@ const STRPTIME: OptionRule = [
   (value) => typeof value === "string" && value.includes("%") && !value.includes("\0"),
   'a strptime format such as "%m/%d/%Y"',
 ];
+const TIME_ZONE: OptionRule = [isTimeZone, 'a time zone such as "America/New_York"'];
 const ROOTS: OptionRule = [(value) => Array.isArray(value) && value.every(isLocation), "an array of paths or URLs"];
 
 const NULL_TEXT = textOf(Number.POSITIVE_INFINITY, "a string without separators, quotes and line breaks");
@@ -119,6 +120,7 @@ const RULES = {
       nullValue: NULL_TEXTS,
       ...FILES,
       encoding: ENCODING,
+      timeZone: TIME_ZONE,
       quote: textOf(1, 'one ASCII character, or "" for no quoting'),
       escape: textOf(1, "one ASCII character other than the separator"),
       multiLine: FLAG,
@@ -128,7 +130,9 @@ const RULES = {
       dateFormat: STRPTIME,
       timestampFormat: STRPTIME,
     } satisfies Rules<ReadCsvOptions<unknown>>,
-    json: { ...READ, ...FILES, encoding: ENCODING, multiLine: FLAG } satisfies Rules<ReadTextRecordsOptions<unknown>>,
+    json: { ...READ, ...FILES, encoding: ENCODING, timeZone: TIME_ZONE, multiLine: FLAG } satisfies Rules<
+      ReadTextRecordsOptions<unknown>
+    >,
     parquet: READ_COLUMN_FILES,
     arrow: READ_COLUMN_FILES,
     delta: {
@@ -199,4 +203,13 @@ export function checkFormatOptions<Direction extends keyof typeof RULES>(
 /** Returns the error for options that are valid one by one, but do not fit together or do not fit the data. */
 export function invalidOptions(method: string, problem: string): VolleyError {
   return new VolleyError("INVALID_ARGUMENT", `${method}: ${problem}`);
+}
+
+function isTimeZone(timeZone: unknown): boolean {
+  try {
+    return typeof timeZone === "string" && Boolean(new Intl.DateTimeFormat("en-US", { timeZone }));
+  } catch {
+    // The constructor throws only for an unknown zone.
+    return false;
+  }
 }

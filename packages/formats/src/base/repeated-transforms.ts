@@ -7,7 +7,7 @@ import { schemasIn } from "./schema-parts.js";
 
 type Role = "reader" | "writer";
 
-/** A `transform`, or a check of the kind `overwrite`, such as `trim`. Schemas derived with `extend` or `pick` share them. */
+/** A `transform`, a codec, or a check of the kind `overwrite`, such as `trim`. Schemas derived with `extend` or `pick` share them. */
 type Transform = object;
 
 /** The schema of a field, or without a name that of the whole row. */
@@ -53,7 +53,11 @@ function checkTransforms(method: string, parts: readonly Part[], row: unknown): 
     if (!once.success || rowsEqual(once.data, value)) continue;
     // A transform that leaves its own results as they are, like `trim`, does no harm when it runs twice.
     const twice = schema.safeParse(once.data);
-    if (!twice.success || rowsEqual(twice.data, once.data)) continue;
+    // One that refuses them makes another type, unless both are numbers, as the 12 and the 0.12 of z.int().transform are.
+    const isNumber = (root: unknown) =>
+      !twice.success &&
+      typeof twice.error.issues[0]?.path.reduce((parent, key) => Object(parent)[key], root) === "number";
+    if (twice.success ? rowsEqual(twice.data, once.data) : !(isNumber(value) && isNumber(once.data))) continue;
     warnOnce(
       "TRANSFORM_REPEATED",
       `${method}: the reader has already run the transform of ${describePart(name)}, and the writer would change its values ` +
@@ -83,5 +87,5 @@ function overwritesOf(schema: ZodSchema): Transform[] {
 }
 
 function transformsIn(schema: ZodSchema): Transform[] {
-  return schemasIn(schema).flatMap((part) => (part._zod.def.type === "transform" ? [part] : overwritesOf(part)));
+  return schemasIn(schema).flatMap((part) => ("transform" in part._zod.def ? [part] : overwritesOf(part)));
 }

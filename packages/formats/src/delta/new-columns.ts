@@ -31,6 +31,7 @@ const NAMES_OF_KINDS: Readonly<Record<ScalarKind, string>> = {
 const NAMES_OF_STORED: Readonly<Record<string, string>> = {
   int8: "byte",
   int16: "short",
+  uint64: "long",
   float32: "float",
   uuid: "string",
   timestamp_ms: "timestamp",

@@ -2,7 +2,6 @@
 
 import type { RDD } from "volley";
 import { postEvent } from "volley/extend";
-import { nodeOf, roundingReportsOf } from "volley/internal";
 import { containsKind, type Field, type RoundedTarget, roundedColumnProblem } from "volley/schema";
 import type { TableType } from "../table/table-snapshot.js";
 import { typeName } from "../table/table-types.js";
@@ -11,17 +10,14 @@ import type { DeltaPlan } from "./plan-table.js";
 
 export type WrittenColumn = RoundedTarget["columns"][number];
 
-/** Returns those columns of a file that can hold a rounded time or decimal. */
+/** Returns those columns of a file that can hold a rounded decimal. */
 export function roundableColumns(columns: readonly Field[]): WrittenColumn[] {
-  return columns.flatMap(({ name, type }) => [
-    ...(containsKind(type, "date") ? [{ name, type: "timestamp" }] : []),
-    ...(containsKind(type, "decimal") ? [{ name, type: "decimal" }] : []),
-  ]);
+  return columns.filter(({ type }) => containsKind(type, "decimal")).map(({ name }) => ({ name, type: "decimal" }));
 }
 
 /** Call it after the rows have been computed, and before the commit. */
 export async function refuseRoundedRows(rows: RDD<unknown>, target: RoundedTarget): Promise<void> {
-  const message = await roundedColumnProblem(roundingReportsOf(nodeOf(rows)), target);
+  const message = await roundedColumnProblem(rows, target);
   if (message !== undefined) postEvent(rows.context, { kind: "warning", code: "ROUNDED_COLUMN_SAVED", message });
 }
 

@@ -1,6 +1,6 @@
-import { type FileMetaData, parquetSchema, type RowGroup } from "hyparquet";
+import { type FileMetaData, parquetSchema, type RowGroup, type SchemaTree } from "hyparquet";
 import type { FileRange } from "volley/extend";
-import { currentScan, partsOfField } from "volley/internal";
+import { currentScan, durationUnits, partsOfField } from "volley/internal";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext, RowRange } from "../read/format-reader.js";
@@ -13,6 +13,7 @@ import { calendarCheck } from "./legacy-calendar.js";
 import { openParquet, readFooter } from "./parquet-footer.js";
 import { decoderOf, schemaForDecoding, valueConverter } from "./parquet-types.js";
 import { pruneSchema } from "./prune-schema.js";
+import { storedTypeOf } from "./stored-elements.js";
 import { isAlwaysValid } from "./valid-columns.js";
 
 /** How a table format changes what a Parquet file holds. */
@@ -36,7 +37,12 @@ export const parquetReader: FormatReader<undefined> = {
   describe(file) {
     const input = openParquet(file);
     try {
-      return columnsOf(input, readFooter(input), [], {}).map(({ name, type, stored }) => ({ name, type, stored }));
+      return columnsOf(input, readFooter(input), [], {}).map(({ name, type, stored, units }) => ({
+        name,
+        type,
+        stored,
+        units,
+      }));
     } finally {
       input.close();
     }
@@ -109,6 +115,8 @@ function columnsOf(
   const annotated = decoding(input.path, () => parquetSchema(metadata));
   const root = schemaForDecoding(annotated);
   const file = { path: input.path, checkCalendar: calendarCheck(input.path, metadata), isTable };
+  const arrowSchema = metadata.key_value_metadata?.find(({ key }) => key === "ARROW:schema")?.value;
+  const durations = arrowSchema === undefined ? undefined : durationUnits(arrowSchema);
   return annotated.children.map((node) => {
     const decoder = decoding(input.path, () => decoderOf(node, file));
     const open = (type: ValueType) => {
@@ -124,6 +132,7 @@ function columnsOf(
       name: node.element.name,
       type: decoder.type,
       stored: decoder.stored,
+      units: [...timeUnits(node), ...(durations?.get(node.element.name) ?? [])].join(", "),
       reader(type) {
         const { cursor, convert } = open(type);
         return () => convert(cursor.next());
@@ -136,6 +145,11 @@ function columnsOf(
       isAlwaysValid: (type) => isFlat(node) && isAlwaysValid(node.element, decoder, type, metadata.row_groups),
     };
   });
+}
+
+function timeUnits({ element, children }: SchemaTree): string[] {
+  const unit = /^time_(.*)/.exec(storedTypeOf(element) ?? "")?.[1];
+  return unit === undefined ? children.flatMap(timeUnits) : [unit];
 }
 
 /** Each column gets its own copy of this code, which V8 specializes for the column's kind of array. */

@@ -21,7 +21,7 @@ import { isJsonColumn, JSON_TYPE, parseDeclaredJson, parseJsonColumn } from "../
 import { decodingError, unsupportedFile } from "../read/random-access.js";
 import type { CalendarCheck } from "./legacy-calendar.js";
 import { plainTypeOf } from "./stored-elements.js";
-import { decodeVariant } from "./variant.js";
+import { decodeVariant, variantInteger, variantNumber } from "./variant.js";
 
 /** Converts the values that hyparquet decodes for one node of the schema. */
 export interface ValueDecoder {
@@ -44,12 +44,14 @@ export interface TableElement extends SchemaElement {
 
 /** What decoders need to know about their file. */
 export interface DecodedFile {
-  /** The name of the column that is being decoded, for warnings. */
+  /** The name of the column that is being decoded, for the guard against rounded saves. */
   readonly column?: string;
   readonly path: string;
   readonly checkCalendar: CalendarCheck;
   /** Whether the file belongs to a Delta or Iceberg table. */
   readonly isTable: boolean;
+  /** Whether the node is a shredded part of a VARIANT. */
+  readonly isVariant?: boolean;
 }
 
 const TEXT_ANNOTATIONS = new Set<unknown>(["UTF8", "STRING", "ENUM", "JSON"]);
@@ -142,7 +144,7 @@ function itemDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType):
 }
 
 function variantDecoder(node: SchemaTree, file: DecodedFile): ValueDecoder {
-  const columns = structDecoder(node, file, UNKNOWN_TYPE);
+  const columns = structDecoder(node, { ...file, isVariant: true }, UNKNOWN_TYPE);
   const convert = (stored: unknown) => decodeVariant(decodeValue(columns, stored) as never);
   return { type: "variant", stored: { kind: "unknown", opaque: "VARIANT" }, convert };
 }
@@ -189,9 +191,6 @@ function structDecoder({ children, element }: SchemaTree, file: DecodedFile, req
   };
 }
 
-/** Requests a time as its exact nanoseconds since 1970, which are cheaper to compare than text. No schema has this type. */
-export const EXACT_TIME: ValueType = { kind: "bigint", isNullable: true };
-
 function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType): ValueDecoder {
   const { element } = node;
   const annotation = annotationOf(element);
@@ -207,21 +206,19 @@ function scalarDecoder(node: SchemaTree, file: DecodedFile, requested: ValueType
     const { precision = 0, scale = 0 } = element.logical_type?.type === "DECIMAL" ? element.logical_type : element;
     // A damaged scale would make every value a huge string.
     if (!(Math.abs(scale) <= SCALE_MAX)) throw unsupportedFile(file.path, `a decimal has the scale ${scale}`);
-    const convert = (value: StoredInteger) => decimalText(integerOf(value), scale);
+    const decode = file.isVariant === true ? variantNumber : decimalText;
+    const convert = (value: StoredInteger) => decode(integerOf(value), scale);
     return { type: "decimal", stored: decimalColumnType(precision, scale), convert };
   }
   const stored = plainTypeOf(element);
   const type = TYPE_NAMES[stored.kind] ?? stored.kind;
   if (stored.kind === "date" && isTemporal(stored.stored)) {
     const tick = element.type === "INT96" ? 1n : tickOf(stored.stored);
-    const exact = (ticks: number | bigint) => BigInt(ticks) * tick;
-    const read = file.checkCalendar(
-      node,
-      tick,
-      requested === EXACT_TIME ? exact : timeReader(tick, requested, file.column),
-    );
+    const read = file.checkCalendar(node, tick, timeReader(tick, requested, file.column));
     return { type, stored, convert: element.type === "INT96" ? (bits: bigint) => read(nanosecondsOf(bits)) : read };
   }
+  if (file.isVariant === true && stored.kind === "bigint" && stored.stored === undefined)
+    return { type, stored, convert: variantInteger };
   // The copy does not retain the page.
   return { type, stored, convert: stored.kind === "bytes" ? (bytes: Uint8Array) => new Uint8Array(bytes) : undefined };
 }

@@ -3,13 +3,14 @@
 import type { SchemaElement } from "hyparquet";
 import { VolleyError } from "volley";
 import type { DecimalType, Field, ScalarKind } from "volley/schema";
+import { storedTimeOf } from "volley/schema";
 import type { LeafType } from "../write/column-values.js";
 import { type Element, STORED_ELEMENTS } from "./stored-elements.js";
 
 const INT64_DIGITS = 18;
 
 const STRING = { type: "BYTE_ARRAY", converted_type: "UTF8", logical_type: { type: "STRING" } } as const;
-const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Element>> = {
+const SCALAR_ELEMENTS: Readonly<Record<Exclude<ScalarKind, "date">, Element>> = {
   unknown: STRING,
   string: STRING,
   number: { type: "DOUBLE" },
@@ -17,7 +18,6 @@ const SCALAR_ELEMENTS: Readonly<Record<ScalarKind, Element>> = {
   safeint: { type: "INT64" },
   bigint: { type: "INT64" },
   boolean: { type: "BOOLEAN" },
-  date: STORED_ELEMENTS.timestamp_ms,
   bytes: { type: "BYTE_ARRAY" },
 };
 
@@ -55,6 +55,7 @@ export function leafElement(type: LeafType): Element {
   if (type.kind === "decimal") return decimalElement(type);
   // DuckDB needs the older annotation too.
   if (type.stored === "json" || type.isJson === true) return { ...STORED_ELEMENTS.json, converted_type: "JSON" };
+  if (type.kind === "date") return STORED_ELEMENTS[storedTimeOf(type)];
   return type.stored === undefined ? SCALAR_ELEMENTS[type.kind] : STORED_ELEMENTS[type.stored];
 }
 

@@ -56,7 +56,7 @@ export function plainTypeOf(element: SchemaElement): ValueType {
   return { kind: type === "INT32" ? "int32" : type === "INT64" ? "bigint" : type === "DOUBLE" ? "number" : "bytes" };
 }
 
-function storedTypeOf({
+export function storedTypeOf({
   type,
   logical_type: logical,
   converted_type: converted,

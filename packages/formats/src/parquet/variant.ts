@@ -1,9 +1,9 @@
 /**
- * Decodes VARIANT values to the JavaScript values of the other Parquet types. hyparquet would round their decimals. See
+ * Decodes VARIANT values to JavaScript values. hyparquet would round their decimals. See
  * VariantEncoding.md and VariantShredding.md in apache/parquet-format. The functions throw an Error for invalid data.
  */
 
-import { decimalText, isRecord, tickOf, timeReader, UNKNOWN_TYPE } from "volley/schema";
+import { decimalText, isRecord, tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal } from "volley/schema";
 
 /** A value, or an item or field of one. Parts of it may be "shredded" into columns, which have already been converted. */
 interface Shredded {
@@ -14,6 +14,7 @@ interface Shredded {
 const PRIMITIVE = 0;
 const SHORT_STRING = 1;
 const OBJECT = 2;
+const DIGITS_MAX = 38;
 const utf8 = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 const [fromDays, fromMicroseconds, fromNanoseconds] = [
   tickOf("date"),
@@ -29,11 +30,11 @@ const PRIMITIVES: readonly ((bytes: Buffer) => unknown)[] = [
   (bytes) => bytes.readInt8(),
   (bytes) => bytes.readInt16LE(),
   (bytes) => bytes.readInt32LE(),
-  (bytes) => bytes.readBigInt64LE(),
+  (bytes) => variantInteger(bytes.readBigInt64LE()),
   (bytes) => bytes.readDoubleLE(),
-  (bytes) => decimalText(BigInt(bytes.readInt32LE(1)), bytes[0]!),
-  (bytes) => decimalText(bytes.readBigInt64LE(1), bytes[0]!),
-  (bytes) => decimalText((bytes.readBigInt64LE(9) << 64n) | bytes.readBigUInt64LE(1), bytes[0]!),
+  (bytes) => variantNumber(BigInt(bytes.readInt32LE(1)), bytes[0]!),
+  (bytes) => variantNumber(bytes.readBigInt64LE(1), bytes[0]!),
+  (bytes) => variantNumber((bytes.readBigInt64LE(9) << 64n) | bytes.readBigUInt64LE(1), bytes[0]!),
   (bytes) => fromDays!(bytes.readInt32LE()),
   (bytes) => fromMicroseconds!(bytes.readBigInt64LE()),
   (bytes) => fromMicroseconds!(bytes.readBigInt64LE()),
@@ -48,6 +49,18 @@ const PRIMITIVES: readonly ((bytes: Buffer) => unknown)[] = [
       .toString("hex")
       .replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-"),
 ];
+
+/** Equal numbers must behave alike, whatever their type, so an integer is a bigint only if it is not safe. */
+export function variantInteger(integer: bigint): number | bigint {
+  return Number.isSafeInteger(Number(integer)) ? Number(integer) : integer;
+}
+
+/** Returns a whole decimal as an integer, and a fraction as the number with the same digits or, if there is none, as text. */
+export function variantNumber(unscaled: bigint, scale: number): number | bigint | string {
+  const text = decimalText(unscaled, scale);
+  if (!/\.0*[1-9]/.test(text)) return variantInteger(BigInt(text.split(".")[0]!));
+  return unscaledDecimal(Number(text), DIGITS_MAX, scale) === unscaled ? Number(text) : text;
+}
 
 export function decodeVariant(variant: Shredded & { readonly metadata: Uint8Array }): unknown {
   return unshred(variant, nameReader(bufferOf(variant.metadata))) ?? null;

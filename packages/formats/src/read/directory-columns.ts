@@ -1,7 +1,9 @@
 /** The rule for a column that both a `key=value` directory and a file in it have: as in Spark, the directory wins, but only if they agree. */
 
 import type { InputFile } from "volley/extend";
-import { parseIsoDate, showValue, warnOnce } from "volley/internal";
+import { keysEqual } from "volley/extend";
+import { exactIsoText, parseIsoDate, showValue, warnOnce } from "volley/internal";
+import { isValidDate } from "volley/schema";
 
 export function isDirectoryColumn({ partitionValues = [] }: InputFile, name: string): boolean {
   return partitionValues.some(([key]) => key === name);
@@ -43,11 +45,11 @@ export function checkReplacedValue(file: InputFile, name: string, value: unknown
 function agrees(value: unknown, text: string | null): boolean {
   if (value === null || value === undefined || value === "" || value === text) return true;
   if (text === null) return false;
-  const own = value instanceof Date ? value.toJSON() : String(value);
+  const own = isValidDate(value) ? exactIsoText(value) : String(value);
   if (own === text || (/^(true|false)$/i.test(text) && own.toLowerCase() === text.toLowerCase())) return true;
   // Doubles cannot tell long integers apart.
   if (/^-?\d+$/.test(own) && /^-?\d+$/.test(text)) return BigInt(own) === BigInt(text);
   if (Number(own) === Number(text) || (typeof value === "number" && Math.fround(Number(text)) === value)) return true;
-  const time = parseIsoDate(text)?.getTime();
-  return time !== undefined && time === parseIsoDate(own)?.getTime();
+  const time = parseIsoDate(text);
+  return time !== undefined && keysEqual(time, parseIsoDate(own));
 }

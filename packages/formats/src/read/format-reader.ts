@@ -11,6 +11,8 @@ export interface ColumnInfo {
   readonly type: string;
   /** The type with which a writer reproduces the column. Only Parquet and Arrow have it. */
   readonly stored?: ValueType | undefined;
+  /** The units of the durations and times of day in it, which rows hold as counts of them. */
+  readonly units?: string | undefined;
 }
 
 /** A column of the file that is being read. `R` identifies the current record. */
@@ -55,8 +57,6 @@ export interface RowOptions {
   readonly columns: readonly string[] | undefined;
   /** Whether the optimization `inlineDecoding` is on. */
   readonly isInlined?: boolean;
-  /** Without a schema, timestamps are then ISO 8601 text in UTC, which keeps all digits. Streaming DataFrames set it. */
-  readonly readsTimesAsText?: boolean | undefined;
 }
 
 export interface ReadContext extends RowOptions {

@@ -8,7 +8,7 @@
 
 import type { InputFile } from "volley/extend";
 import { describeValueAt } from "volley/internal";
-import { describeIssue, describeKind, isValidDate, UNKNOWN_TYPE, type ValueType, type ZodSchema } from "volley/schema";
+import { describeIssue, describeKind, isValidDate, type ValueType, type ZodSchema } from "volley/schema";
 import { compileCached, keyCode } from "../base/generated-code.js";
 import { Rejection } from "./bad-records.js";
 import type { Column, InlineReader, ReadContext } from "./format-reader.js";
@@ -64,9 +64,6 @@ export function rowBuilder<R>(file: InputFile, columns: readonly Column<R>[], co
   const { schema } = context;
   const fields = selected.map(({ column, type }): BuiltField<R> => {
     const isUsed = !context.isInlined || isNeeded(column.name, context);
-    const asText =
-      context.readsTimesAsText && context.type === undefined ? timesAsText(storedTypeOf(column)) : undefined;
-    if (asText !== undefined) return { name: column.name, type, isUsed, reader: column.reader(asText) };
     const inline = context.isInlined && canInline(type) ? column.inline?.(type, isUsed) : undefined;
     return { name: column.name, type, isUsed, reader: inline ?? column.reader(type) };
   });
@@ -93,30 +90,9 @@ interface BuiltField<R> {
   readonly reader: InlineReader<R> | ((record: R) => unknown);
 }
 
-/** A partition column has no stored type. */
-function storedTypeOf<R>({ type, stored }: Column<R>): ValueType {
-  return stored ?? (type === "Date" ? { kind: "date" } : UNKNOWN_TYPE);
-}
-
-/** Returns the type that reads the timestamps of a column as text, at any depth, or undefined if it has none. */
-function timesAsText(stored: ValueType): ValueType | undefined {
-  if (stored.kind === "date") return stored.stored === "date" ? undefined : { kind: "string", isNullable: true };
-  if (stored.kind === "list") {
-    const item = timesAsText(stored.item);
-    return item && { kind: "list", item, isNullable: true };
-  }
-  if (stored.kind === "map") {
-    const key = timesAsText(stored.key);
-    const value = timesAsText(stored.value);
-    return (key ?? value) && { kind: "map", key: key ?? UNKNOWN_TYPE, value: value ?? UNKNOWN_TYPE, isNullable: true };
-  }
-  if (stored.kind !== "struct") return undefined;
-  const fields = stored.fields.map(({ name, type }) => ({ name, type: timesAsText(type) ?? UNKNOWN_TYPE }));
-  return fields.some(({ type }) => type !== UNKNOWN_TYPE) ? { kind: "struct", fields, isNullable: true } : undefined;
-}
-
 /** The null of a field that is optional but not nullable becomes undefined. */
 function canInline(type: ValueType): boolean {
+  if ("timeClass" in type || "booleanTexts" in type) return false;
   return type.kind === "unknown" ? type.isNullable === true && type.levelsUp === undefined : type.kind in INLINE_TESTS;
 }
 
@@ -158,7 +134,11 @@ function builderSource<R>(fields: readonly BuiltField<R>[], isChecked: boolean):
     return `let ${value} = ${reader.code(`state${at}`)};
       if (!(${test})) { ${value} = reader${at}.convert(${value}, record); ${check} }`;
   });
-  const properties = fields.flatMap(({ name, isUsed }, at) => (isUsed ? `${keyCode(name)}: value${at}` : []));
+  const properties = fields.flatMap(({ name, type, isUsed }, at) => {
+    const property = `${keyCode(name)}: value${at}`;
+    if (!isUsed) return [];
+    return type.isExact === true ? `...(value${at} !== undefined && { ${property} })` : property;
+  });
   return `${declarations.join("\n")}
     return (record) => {
       let isValid = true;

@@ -23,6 +23,12 @@ export function selectColumns<R>(
   if (reference !== undefined) {
     if (type?.kind === "struct") requireCompatibleColumns(path, stored, reference, type);
     else requireSameColumns(path, stored, reference, columns);
+    requireSameUnits(
+      path,
+      stored,
+      reference,
+      type?.kind === "struct" && type.otherFields === undefined ? type.fields.map(({ name }) => name) : columns,
+    );
   }
   warnOfReplacedColumns(
     file,
@@ -154,6 +160,25 @@ function requireCompatibleColumns(
       continue;
     const difference = differenceOf(JSON.stringify(name), own, other);
     if (difference !== undefined) throw differentSchema(path, reference, difference);
+  }
+}
+
+/** A plain integer has no unit, so it fits any. */
+function requireSameUnits(
+  path: string,
+  stored: readonly ColumnInfo[],
+  reference: ReferenceColumns,
+  selected: readonly string[] | undefined,
+): void {
+  for (const { name, units } of stored) {
+    const other =
+      units && selected?.includes(name) !== false && reference.columns.find((column) => column.name === name)?.units;
+    if (other && other !== units)
+      throw differentSchema(
+        path,
+        reference,
+        `its column ${JSON.stringify(name)} counts time in ${units}, not in ${other}`,
+      );
   }
 }
 

@@ -7,9 +7,8 @@ import { getRandomValues } from "node:crypto";
 import { Partitioner, type RDD } from "volley";
 import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
-import { EXACT_TIME } from "../parquet/parquet-types.js";
 import type { BadRecords } from "../read/bad-records.js";
-import type { Column, ReadContext } from "../read/format-reader.js";
+import type { ReadContext } from "../read/format-reader.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { HASH_WORDS, RowHash } from "./row-hash.js";
 import { deletionTest, type TablePartition } from "./table-reader.js";
@@ -106,7 +105,6 @@ function* hashRange(
   let index = 0;
   const rows = readParquet(range, context, {
     ...view,
-    mapColumns: (stored) => view.mapColumns(stored).map((column) => withAllDigits(column, file)),
     deletionTest(some) {
       const isDeleted = deletionTest(file, some);
       return (row) => {
@@ -132,14 +130,6 @@ function* hashRange(
     yield [comparison, block.records];
   }
   for (const [comparison, { records, length }] of blocks) yield [comparison, records.slice(0, length)];
-}
-
-/** A Date has no microseconds. A partition value is converted only once, so its text costs nothing. */
-function withAllDigits(column: Column<undefined>, { partitionValues }: DataFile): Column<undefined> {
-  if (column.type !== "Date") return column;
-  const isPartition = partitionValues?.some(([name]) => name === column.name);
-  const type = isPartition ? ({ kind: "string", isNullable: true } as const) : EXACT_TIME;
-  return { ...column, inline: undefined, reader: () => column.reader(type) };
 }
 
 /** Of equal rows, it keeps the last ones of the sign that has more, whatever the order in which they have arrived. */

@@ -4,14 +4,13 @@
  */
 
 import type { InputFile } from "volley/extend";
-import { UNKNOWN_TYPE, type ValueType } from "volley/schema";
+import { formatScalar } from "volley/schema";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
 import { damagedFile } from "../read/random-access.js";
 import { vectorRows } from "./deletion-vector.js";
-import type { DataFile, EqualityDeletes, TableField, TableType } from "./table-snapshot.js";
-import { describeType } from "./table-types.js";
+import type { DataFile, EqualityDeletes, TableField } from "./table-snapshot.js";
 import { tableView } from "./table-view.js";
 
 const POSITION_COLUMNS: readonly TableField[] = [
@@ -50,11 +49,7 @@ export function* deletedRows(file: DataFile, rows?: RowRange): Generator<RowRang
       index = row;
       return false;
     };
-    for (const row of readExactly(
-      file,
-      { ...tableView(file, columns), rows, deletionTest: () => trackIndex },
-      columns,
-    )) {
+    for (const row of readRows(file, { ...tableView(file, columns), rows, deletionTest: () => trackIndex })) {
       const key = keyOf(row, columns);
       if (sets.some((keys) => keys.has(key))) deleted.add(index);
     }
@@ -98,7 +93,7 @@ function readDeleteFile(file: InputFile, columns: readonly TableField[]): Iterab
     if (missing === undefined) return mapped;
     throw damagedFile(file.path, `it lacks the column "${missing.join(".")}", by which it deletes rows`);
   };
-  return readExactly(file, { ...view, mapMetadata }, columns);
+  return readRows(file, { ...view, mapMetadata });
 }
 
 function leafPaths(fields: readonly TableField[]): string[][] {
@@ -107,14 +102,7 @@ function leafPaths(fields: readonly TableField[]): string[][] {
   );
 }
 
-/** Reads timestamps as text, because a Date drops their last digits. */
-function readExactly(file: InputFile, view: ParquetView, columns: readonly TableField[]): Iterable<Row> {
-  const mapColumns: ParquetView["mapColumns"] = (stored) =>
-    view.mapColumns!(stored).map(({ name, type, reader }, at) => ({
-      name,
-      type,
-      reader: () => reader(exactType(columns[at]!.type)),
-    }));
+function readRows(file: InputFile, view: ParquetView): Iterable<Row> {
   const context = {
     type: undefined,
     schema: undefined,
@@ -122,17 +110,7 @@ function readExactly(file: InputFile, view: ParquetView, columns: readonly Table
     reference: undefined,
     badRecords: new BadRecords("fail"),
   };
-  return readParquet({ file, start: 0, length: file.size }, context, { ...view, mapColumns }) as Iterable<Row>;
-}
-
-function exactType(type: TableType): ValueType {
-  if (type.kind !== "struct")
-    return describeType(type) === "Date" ? { kind: "string", isNullable: true, fractionDigits: 9 } : UNKNOWN_TYPE;
-  return {
-    kind: "struct",
-    isNullable: true,
-    fields: type.fields.map(({ name, type }) => ({ name, type: exactType(type) })),
-  };
+  return readParquet({ file, start: 0, length: file.size }, context, view) as Iterable<Row>;
 }
 
 /** Null equals null, and the fields of a null struct are null. */
@@ -143,7 +121,7 @@ function keyOf(row: Row | null | undefined, fields: readonly TableField[]): stri
     if (type.kind === "struct") key += keyOf(value as Row | null, type.fields);
     else if (value === null || value === undefined) key += ";";
     else {
-      const text = value instanceof Uint8Array ? Buffer.from(value).toString("latin1") : String(value);
+      const text = typeof value === "object" ? (formatScalar(value) ?? String(value)) : String(value);
       key += `${text.length}:${text}`;
     }
   }

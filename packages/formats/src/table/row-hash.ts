@@ -3,6 +3,8 @@
  * word. A call of `node:crypto` for each row would cost several times as much as reading it.
  */
 
+import { nanosecondsOf } from "volley/internal";
+
 export const HASH_WORDS = 4;
 const FINAL_ROUNDS = 3;
 
@@ -55,6 +57,7 @@ export class RowHash {
     if (value instanceof Date) {
       this.#mix(KINDS.date);
       this.#addNumber(value.getTime());
+      this.#mix(nanosecondsOf(value));
     } else if (value instanceof Uint8Array) {
       this.#mix(KINDS.bytes);
       this.#mix(value.length);

@@ -1,6 +1,7 @@
 /** Presents a Parquet file with the columns of its table. */
 
 import { parquetSchema } from "hyparquet";
+import { copyOfDate } from "volley/internal";
 import { converterTo, type ValueType } from "volley/schema";
 import type { ParquetView } from "../parquet/parquet-reader.js";
 import type { Column } from "../read/format-reader.js";
@@ -67,7 +68,7 @@ function constantColumn({ name, type }: TableField, create: (wanted: ValueType) 
       const convert = converterTo(wanted, "columnar");
       const value = convert(create(wanted));
       // Rows must not share a Date or an array of bytes.
-      if (value instanceof Date) return () => new Date(value);
+      if (value instanceof Date) return () => copyOfDate(value);
       return typeof value === "object" && value !== null ? () => convert(create(wanted)) : () => value;
     },
   };

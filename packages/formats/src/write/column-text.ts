@@ -11,8 +11,8 @@ export function formatColumnValue(value: unknown, type: ValueType): string | und
   return type.kind === "date" && type.stored === "date" ? text?.replace("T00:00:00.000Z", "") : text;
 }
 
-/** How a table spells the Dates of a partition key: as "2026-01-05", as "2026-01-05 10:30:00", or in ISO 8601. */
-export type DateStyle = "day" | "sql" | "iso";
+/** How a table spells the Dates of a partition key: as "2026-01-05", as "2026-01-05 10:30:00", or in ISO 8601. With "own", a PlainDate is a day, and others are in ISO 8601. */
+export type DateStyle = "day" | "sql" | "iso" | "own";
 
 /** The style of the existing directories comes first, so that the same Date gets the same directory. */
 export function dateStyleOf(key: string, type: ValueType, existing: readonly InputFile[]): DateStyle {
@@ -20,7 +20,7 @@ export function dateStyleOf(key: string, type: ValueType, existing: readonly Inp
     const separator = dateSeparator(file, key);
     if (separator !== undefined) return separator === "" ? "day" : separator === " " ? "sql" : "iso";
   }
-  return type.kind === "date" && type.stored === "date" ? "day" : "iso";
+  return type.kind === "date" && type.stored === "date" ? "day" : type.kind === "unknown" ? "own" : "iso";
 }
 
 /** Whether the directory of a file has a date as the value of `key`. */
@@ -33,6 +33,7 @@ function dateSeparator({ partitionValues = [] }: InputFile, key: string): string
 }
 
 export function formatPartitionValue(given: unknown, style: DateStyle): string | undefined {
+  if (style === "own") return formatPartitionValue(given, given instanceof Temporal.PlainDate ? "day" : "iso");
   const value = asStoredDate(given);
   const text = formatScalar(value);
   if (style === "iso" || kindOf(value) !== "date") return text;

@@ -9,7 +9,7 @@ it.each([
   [{ kind: "int32", stored: "uint16" }, [65_535], [65_535], [65_536, -1]],
   [{ kind: "bigint", stored: "uint64" }, [2n ** 64n - 1n], [2n ** 64n - 1n], [2n ** 64n, -1n]],
   [{ kind: "number", stored: "float32" }, [0.5, Number.NaN], [0.5, Number.NaN], [0.1, 2 ** 24 + 1]],
-  [{ kind: "date" }, [new Date(-1)], [-1n], [new Date(Number.NaN), 5]],
+  [{ kind: "date" }, [new Date(-1)], [-1000n], [new Date(Number.NaN), 5]],
   [{ kind: "date", stored: "date" }, [new Date("1969-12-31"), "1970-01-03"], [-1, 2], [new Date(1)]],
   [{ kind: "date", stored: "timestamp_ns" }, [new Date(2)], [2_000_000n], [new Date("2263-01-01")]],
   [{ kind: "decimal", precision: 4, scale: 2 }, ["-12.5"], [-1250n], ["100", "0.001"]],

@@ -1,15 +1,16 @@
 /** Checks scalars against the column types of a Parquet or Arrow file, and converts them to the form that is stored. */
 
 import {
-  asStoredDate,
   bytesOf,
   describeKind,
+  hasNanoseconds,
   isRecord,
   isTemporal,
   isUnicode,
-  isValidDate,
+  kindOf,
   type ScalarKind,
   type StoredType,
+  storedTimeOf,
   tickOf,
   ticksOfTime,
   unscaledDecimal,
@@ -24,7 +25,7 @@ type Encoder = (value: unknown) => unknown;
 export type LeafType = Exclude<ValueType, { kind: "struct" | "list" | "map" }>;
 
 /** Each function returns undefined for a value that does not fit. A column of an unknown type is stored as text. */
-const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
+const SCALAR_ENCODERS: Readonly<Record<Exclude<ScalarKind, "date">, Encoder>> = {
   unknown: encodeString,
   string: encodeString,
   number: (value) => (typeof value === "number" ? value : undefined),
@@ -35,10 +36,6 @@ const SCALAR_ENCODERS: Readonly<Record<ScalarKind, Encoder>> = {
     return Number.isSafeInteger(value) ? BigInt(value as number) : undefined;
   },
   boolean: (value) => (typeof value === "boolean" ? value : undefined),
-  date: (value) => {
-    const date = asStoredDate(value);
-    return isValidDate(date) ? BigInt(date.getTime()) : undefined;
-  },
   bytes: (value) => bytesOf(value),
 };
 
@@ -79,6 +76,12 @@ const PROBLEMS: Partial<Record<ValueType["kind"], string>> = {
 export function scalarEncoder(type: LeafType): Encoder {
   if (type.kind === "decimal") return (value) => unscaledDecimal(value, type.precision, type.scale);
   if (type.isJson === true) return jsonTextOf;
+  if (type.kind === "date") {
+    const encode = storedEncoder(storedTimeOf(type))!;
+    // Only a column whose unit has been declared may round.
+    if (type.stored !== undefined) return encode;
+    return (value) => (kindOf(value) === "date" && (type.isWide || !hasNanoseconds(value)) ? encode(value) : undefined);
+  }
   return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
 }
 
@@ -99,6 +102,8 @@ function problemOf(type: ValueType, value: unknown): string {
           : "";
     return `its column has the type ${type.stored}, which cannot hold that exactly${hint}`;
   }
+  if (type.kind === "date" && kindOf(value) === "date" && (type.isWide === true || hasNanoseconds(value)))
+    return 'a column holds either nanoseconds or years outside 1678 to 2261. Choose its unit in a schema, with z.date().meta({ stored: "timestamp_ns" }) or "timestamp_us"';
   if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;
   if (type.kind === "string" && (isRecord(value) || Array.isArray(value)))
     return "expected a string, the type of its column. To store it as JSON text, convert it with JSON.stringify first";

@@ -6,7 +6,7 @@
  */
 
 import { RDD, VolleyError } from "volley";
-import { showValue } from "volley/internal";
+import { exactDate, nanosecondsOf, showValue } from "volley/internal";
 import { damagedModel, type ModelData, parseModelData } from "./kinds.js";
 import type { ModelJSON } from "./types.js";
 
@@ -35,7 +35,8 @@ function encodeObject(value: object, rdds: RDD<unknown>[], reject: ((value: unkn
       element === undefined ? { $undefined: true } : (encode(element) ?? null),
     );
   if (value instanceof RegExp) return { $regexp: [value.source, value.flags] };
-  if (value instanceof Date) return { $date: encode(value.getTime()) };
+  if (value instanceof Date)
+    return { $date: encode(value.getTime()), ...(nanosecondsOf(value) !== 0 && { nanoseconds: nanosecondsOf(value) }) };
   if (value instanceof Map) return { $map: encode([...value]) };
   if (value instanceof Set) return { $set: encode([...value]) };
   if (![Object.prototype, null].includes(Object.getPrototypeOf(value)) || JSON.isRawJSON(value)) reject?.(value);
@@ -68,7 +69,7 @@ export function decodeValue(root: unknown, openRdd?: (index: number) => RDD<unkn
     if ("$undefined" in value) return undefined;
     if ("$regexp" in value) return parseRegExp(value.$regexp as [string, string]);
     if ("$bigint" in value && /^-?\d+$/.test(String(value.$bigint))) return BigInt(String(value.$bigint));
-    if ("$date" in value) return new Date(Number(decode(value.$date)));
+    if ("$date" in value) return exactDate(Number(decode(value.$date)), Number(Reflect.get(value, "nanoseconds") ?? 0));
     if ("$set" in value && Array.isArray(value.$set)) return new Set(value.$set.map(decode));
     if ("$map" in value) return new Map(parseEntries(decode(value.$map)));
     if ("$object" in value) return Object.fromEntries(parseEntries(decode(value.$object)));

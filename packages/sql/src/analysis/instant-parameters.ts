@@ -10,10 +10,10 @@ import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
 import { withScalars } from "../types/changed-values.js";
 import type { Parameters } from "../types/parameters.js";
-import { INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
+import { INSTANT, PRECISE_INSTANT, type SqlType, scalarType } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 import { boundPlan, constantsOf } from "./bound-plan.js";
-import { type BoundExpression, castsOf, makesDay, makesInstant } from "./zone-casts.js";
+import { appliesZone, type BoundExpression, castsOf, makesDay } from "./zone-casts.js";
 
 export interface QueryWithDates {
   readonly sql: string;
@@ -24,9 +24,11 @@ export interface QueryWithDates {
   readonly days: ReadonlySet<string>;
 }
 
+const ZONED: Partial<Record<SqlType["id"], SqlType>> = { TIMESTAMP: INSTANT, TIMESTAMP_NS: PRECISE_INSTANT };
+
 /** Returns the type with TIMESTAMPTZ in place of each TIMESTAMP. */
 export function withInstants(type: SqlType): SqlType {
-  return withScalars(type, (scalar) => (scalar.id === "TIMESTAMP" ? INSTANT : scalar));
+  return withScalars(type, (scalar) => ZONED[scalar.id] ?? scalar);
 }
 
 /** Returns the type with TIMESTAMP in place of each TIMESTAMPTZ. */
@@ -38,7 +40,7 @@ export function withoutInstants(type: SqlType): SqlType {
 export async function instantParameters(analyzer: Analyzer, query: QueryWithDates): Promise<string[]> {
   const constants = await constantsOf(analyzer, query.parameters);
   const casts = (instants: readonly string[]) => castsIn(analyzer, query, constants, instants);
-  const conversions = async (instants: readonly string[]) => (await casts(instants))?.filter(makesInstant);
+  const conversions = async (instants: readonly string[]) => (await casts(instants))?.filter(appliesZone);
   const initial = await conversions([]);
   if (initial === undefined) {
     const advice = "Pass date.toISOString() instead, and cast it to TIMESTAMPTZ or TIMESTAMP";
@@ -64,7 +66,7 @@ export async function instantParameters(analyzer: Analyzer, query: QueryWithDate
   const instants = [...chosen];
   const tryInstants = async (added: readonly string[]) => {
     const found = await casts([...instants, ...added]);
-    if (found === undefined || found.filter(makesInstant).length > remaining.length) return false;
+    if (found === undefined || found.filter(appliesZone).length > remaining.length) return false;
     const shiftsDay = readsDays(found).length > dayCount && added.some((name) => query.days.has(name));
     if (!shiftsDay) instants.push(...added);
     return !shiftsDay;

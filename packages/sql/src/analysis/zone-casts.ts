@@ -35,6 +35,11 @@ export function makesInstant(cast: BoundExpression): boolean {
   return isCast(cast, (type) => type.id === "DATE" || (isTimestamp(type) && !isZoned(type)), isZoned);
 }
 
+/** Like `makesInstant`, but also true for the cast by which DuckDB tests whether an instant equals a TIMESTAMP_NS. */
+export function appliesZone(cast: BoundExpression): boolean {
+  return makesInstant(cast) || isCast(cast, isZoned, ({ id }) => id === "TIMESTAMP_NS");
+}
+
 export function castsOf(plan: object | undefined): BoundExpression[] {
   return findAll(plan, (node): node is BoundExpression => "type" in node && node.type === "OPERATOR_CAST");
 }

@@ -524,13 +524,15 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
   }
 
   /**
-   * Returns all rows as an `apache-arrow` table. Columns have the Arrow types of their SQL types, and decimals keep all
-   * digits. Timestamps have milliseconds, like a Date, and 128-bit integers must fit in 64 bits.
+   * Returns all rows as an `apache-arrow` table. Columns have the Arrow types of their SQL types, and decimals and
+   * timestamps keep all digits. A VARIANT is text, and 128-bit integers must fit in 64 bits.
    */
   async toArrow(options: ActionOptions = {}): Promise<Arrow.Table> {
     return this.run("toArrow", options, async (query) => {
       const schema = arrowSchema(requirePeer<typeof Arrow>("apache-arrow", "toArrow"), query.columns);
-      return query.withExactValues().rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }));
+      return query
+        .withExactValues()
+        .rows(true, (rdd) => rdd.toArrow({ schema, signal: options.signal }), { keepsVariants: false });
     });
   }
 

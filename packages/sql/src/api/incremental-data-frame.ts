@@ -31,8 +31,6 @@ export type StreamOutput = { readonly bigints: boolean; readonly keepsDigits: bo
 /** @internal One query that is applied to each batch, and the state that follows it. */
 export interface IncrementalStep {
   readonly hasWatermark: boolean;
-  /** A zod schema may ask for Dates. */
-  readonly takesTimesAsText: boolean;
   /** Set for the first step, if the schema has type names. */
   readonly frameReader: FrameReader | undefined;
   readonly state: StepState | undefined;
@@ -150,7 +148,6 @@ export abstract class IncrementalDataFrame<Kind extends FrameKind, T, Q> extends
         steps: steps.map((step, index) => ({
           frameReader: index === 0 ? reader : undefined,
           hasWatermark: step.spec.timed !== undefined,
-          takesTimesAsText: records.schema === undefined,
           state: step.state,
           apply: (rows, batch) => stepRdd(step, shared, rows, batch),
         })),

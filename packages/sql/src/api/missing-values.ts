@@ -1,7 +1,7 @@
 /** The frames of `fillna`, `dropna` and `replace`. As in Spark, NaN counts as missing, like null. */
 
 import { VolleyError } from "volley";
-import { showValue } from "volley/internal";
+import { exactIsoText, showValue } from "volley/internal";
 import { isValidDate } from "volley/schema";
 import { DEFAULT_IGNORED_MARK, FAILURE_MARK } from "../base/duckdb.js";
 import { quoteString } from "../base/sql-text.js";
@@ -90,7 +90,7 @@ function failingOnNull({ name, value }: Item, type: SqlType): Bound {
 
 /** A Date is its time in UTC in a column without a zone. As text, it does not depend on the session's zone. */
 function constantOf(value: FillValue | null, type: SqlType, builder: QueryBuilder): Bound {
-  const parameter = builder.parameters.add(value instanceof Date ? value.toISOString() : value);
+  const parameter = builder.parameters.add(value instanceof Date ? exactIsoText(value) : value);
   return template([parameter], (sql) => `CAST(${sql} AS ${type.sql})`);
 }
 

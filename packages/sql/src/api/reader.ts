@@ -70,6 +70,8 @@ export interface PathOptions {
 export interface TextOptions extends PathOptions {
   /** An encoding of `textFile`, such as "utf-16" or "windows-1252". The default is UTF-8, or what a byte order mark says. Only UTF-8 is split. */
   readonly encoding?: string | undefined;
+  /** With a zod schema, the zone of the times that have none. The default is the session's. */
+  readonly timeZone?: string | undefined;
   /**
    * What to do with a record that is malformed, or has a value that the schema rejects. The default is "fail". A value that
    * an inferred type cannot hold always fails the action.
@@ -427,6 +429,11 @@ export class DataFrameReader {
       table = (action) => recordTable(source, action);
     } else {
       if (format.name === "parquet") rejectBadRecords(options, method);
+      if ("timeZone" in options && options.timeZone !== undefined)
+        throw new VolleyError(
+          "INVALID_ARGUMENT",
+          `${method}: timeZone needs a zod schema. Without one, give it to SqlSession.create`,
+        );
       const encoding = canonicalEncoding(options.encoding ?? "utf-8") ?? "utf-8";
       const source = new FileSource(
         encoding === "utf-8" ? format : { ...format, encoding },

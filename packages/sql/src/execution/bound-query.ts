@@ -147,10 +147,10 @@ export class BoundQuery {
   rows<T, R>(
     bigints: boolean,
     use: (rdd: RDD<T>) => R | Promise<R>,
-    { keepsRdd = false, keepsDigits = false } = {},
+    { keepsRdd = false, keepsDigits = false, keepsVariants = true } = {},
   ): Promise<R> {
     const output = { kind: "rows", columns: this.columns, bigints, ...(keepsDigits && { keepsDigits }) } as const;
-    const convert = (value: string, { type }: Field) => toTransfer(value, type);
+    const convert = (value: string, { type }: Field) => toTransfer(value, type, keepsVariants);
     return this.run(output, convert, keepsRdd ? NEEDS_PARTITIONS : undefined, use);
   }
 

@@ -313,6 +313,10 @@ export class QueryBuilder {
       if (await this.parameters.bindInstants(frame, this.#printer)) this.#printer = new Printer(this.#printContext());
       return await this.fields(frame);
     } catch (error) {
+      if (VolleyError.is(error, "SQL_ANALYSIS") && this.parameters.switchNanosecondTypes()) {
+        this.#printer = new Printer(this.#printContext());
+        return this.describe(frame);
+      }
       for (const [node, resolved] of this.#resolved)
         await this.fields(resolved).catch((first: unknown) => Promise.reject(withCallSite(first, node.site)));
       throw error;

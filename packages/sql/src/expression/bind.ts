@@ -1,5 +1,6 @@
 /** Looks up the leaves of an expression: names become columns, values parameters, and the user's SQL is parsed. */
 
+import { hasNanoseconds } from "volley/schema";
 import { NESTING_MAX, nestedTooDeeply } from "../base/limits.js";
 import type { Binder, Names } from "./binder.js";
 import { footprintOf } from "./footprint.js";
@@ -83,6 +84,7 @@ function grouped(node: TemplateNode<Expression>, operands: readonly Bound[]): Bo
 function bindValue({ value, source }: ValueNode, builder: Binder): Bound {
   const parameter = builder.parameters.add(value, { isChecked: source === "text" });
   // In another zone, the query builder chooses the type, because a Date may also stand for a day.
-  const isInstant = source === "lit" && value instanceof Date && builder.action.settings.timeZone === "UTC";
+  const isInstant =
+    source === "lit" && value instanceof Date && !hasNanoseconds(value) && builder.action.settings.timeZone === "UTC";
   return isInstant ? template([parameter], (sql) => `CAST(${sql} AS TIMESTAMPTZ)`) : parameter;
 }

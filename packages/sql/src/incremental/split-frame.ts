@@ -181,7 +181,8 @@ class Splitter {
 
   async finish(output: StepOutput): Promise<BatchQuery[]> {
     const { sql, fields } = await this.#print();
-    const convert = output.kind === "rows" ? toTransfer : encode;
+    const convert =
+      output.kind === "rows" ? (value: string, type: Field["type"]) => toTransfer(value, type, true) : encode;
     const items = fields.map(({ type }, index) => `${convert(`step.c${index}`, type)} AS c${index}`);
     await this.#addStep(`SELECT ${items.join(", ")} FROM ${numbered(sql, fields)}`, output, undefined);
     return this.#steps;

@@ -1,10 +1,12 @@
 /** Parquet files have the schema of the first one, and are cut into runs of row groups. */
 
 import { fileSystem, type InputFile } from "volley/extend";
+import { durationUnits } from "volley/internal";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { SplitPart } from "../task/file-scan.js";
 import { type SparkMetadata, sparkMetadataOf } from "../task/legacy-calendar.js";
 import { stageFooter } from "../task/parquet-file.js";
+import { arrowSchemaQuery, DECIMAL_DIGITS_MAX } from "../task/stored-types.js";
 import { int96Query, withInt96Instants } from "../types/parquet-instants.js";
 import type { Field } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
@@ -18,7 +20,11 @@ export const PARQUET: FileFormat = {
     const file = files[0]!;
     return inspect(action.settings.timeZone, async (inspector) => {
       const copy = await copyFooter(file, inspector, action);
-      const columns = await storedColumns(copy, inspector);
+      const [arrow] = await inspector.query(arrowSchemaQuery(copy));
+      const units = arrow && durationUnits(String(arrow[1]));
+      const columns = (await storedColumns(copy, inspector)).map((column) =>
+        units?.has(column.name) === true ? { ...column, units: units.get(column.name)?.join(", ") } : column,
+      );
       const [row] = await inspector.query(`SELECT num_rows FROM parquet_file_metadata(${copy})`);
       const rows = Number(row?.[0]);
       const sizes = (await inspector.query(
@@ -30,9 +36,12 @@ export const PARQUET: FileFormat = {
         `SELECT 1 FROM parquet_kv_metadata(${copy}) WHERE key::VARCHAR LIKE 'org.apache.spark.%' UNION ALL
          SELECT 1 FROM parquet_schema(${copy}) WHERE repetition_type = 'REPEATED' AND regexp_matches(name, '^array$|_tuple$')`,
       );
+      const wide = await inspector.query(
+        `SELECT 1 FROM parquet_schema(${copy}) WHERE precision > ${DECIMAL_DIGITS_MAX}`,
+      );
       const bytesPerRow = rows > 0 ? file.size / rows : columns.length * 4;
       return {
-        layout: { format: "parquet" },
+        layout: { format: "parquet", ...(wide.length > 0 && { hasWideDecimals: true }) },
         columns,
         bytesPerRow,
         mayBeLegacy: legacySigns.length > 0,
@@ -75,7 +84,8 @@ export const MERGED_PARQUET: FileFormat = {
         return inspector.columnsOf(`(${[...selects].join(" UNION ALL BY NAME ")})`);
       });
     }
-    return { ...first, columns, layout: { format: "parquet", mergesSchemas: true } };
+    columns = columns.map((column) => ({ ...first.columns.find(({ name }) => name === column.name), ...column }));
+    return { ...first, columns, layout: { ...first.layout, format: "parquet", mergesSchemas: true } };
   },
 };
 

@@ -8,7 +8,6 @@ import { collectStep, keepableRows, listingsOfRdd, retainRdd } from "volley/inte
 import {
   combineTypes,
   completeType,
-  exactRowsOf,
   isRecord,
   rowTypeOf,
   TypeInference,
@@ -93,7 +92,11 @@ export async function measuredTable(
 /** `stored` is the type of the source that the rows come from unchanged, which says more than their values do. */
 export function inferredColumns(inferred: ValueType, stored: ValueType): TableColumn[] {
   const type = combineTypes(completeType(inferred, stored), stored, (seen, known) =>
-    known.kind === "unknown" && known.isJson !== true ? seen : known,
+    known.kind === "unknown" && known.isJson !== true
+      ? seen
+      : seen.kind === "date" && seen.isWide
+        ? { ...known, isWide: true }
+        : known,
   );
   return (type.kind === "struct" ? type.fields : []).map((field) => {
     let isDeclared = false;
@@ -122,12 +125,10 @@ export async function rowsTable(
   { isValidated = false } = {},
 ): Promise<Table> {
   const { context, analyzer, settings, signal } = action;
-  // A zod schema describes the usual values of the rows.
-  const exact = "getNumPartitions" in given && schema?.kind !== "zod" ? exactRowsOf(given) : given;
   const { data, columns } =
     schema === undefined
-      ? await withInferredColumns(exact, definedAt, action)
-      : { data: exact, columns: await declaredColumns(schema, analyzer) };
+      ? await withInferredColumns(given, definedAt, action)
+      : { data: given, columns: await declaredColumns(schema, analyzer) };
   const isArray = !("getNumPartitions" in data);
   if (columns.length === 0) {
     throw new VolleyError("SQL_ANALYSIS", "createDataFrame needs a schema, or at least one object to infer it from");
@@ -184,22 +185,16 @@ async function withInferredColumns(
   return { data: kept.rdd, columns: columnsOfSample(sample, await rowTypeOf(kept.rdd, { site, signal })) };
 }
 
-/** Of exact rows, some timestamps are text and some are Dates, which would have no common type. */
-function withoutTimesAsText(
-  row: Record<string, unknown>,
-  { fields }: ValueType & { kind: "struct" },
-): Record<string, unknown> {
-  const asText = fields.filter(({ name, type }) => type.kind === "date" && typeof row[name] === "string");
-  return asText.length === 0 ? row : { ...row, ...Object.fromEntries(asText.map(({ name }) => [name, null])) };
-}
-
 /** `stored` is the type that the source of the rows states, as a Parquet file does. */
 function columnsOfSample(sample: readonly object[], stored: ValueType): readonly TableColumn[] {
   const records = sample
     .map(withJsonResults)
     .filter(isRecord)
-    .map((row) => (stored.kind === "struct" ? withoutJsonValues(withoutTimesAsText(row, stored), stored) : row));
-  const columns = inferredColumns(new TypeInference({ subject: "createDataFrame" }).addAll(records).type(), stored);
+    .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
+  const columns = inferredColumns(
+    new TypeInference({ subject: "createDataFrame", roundsTemporal: true }).addAll(records).type(),
+    stored,
+  );
   requireDistinct(columns.map(({ name }) => name));
   return columns;
 }

@@ -86,7 +86,7 @@ async function scanRecords(
       format.name,
       files,
       name,
-      { ...options, minPartitions, timeZone: settings.timeZone, findings },
+      { ...options, minPartitions, timeZone: options.timeZone ?? settings.timeZone, findings },
       usedFields,
     ),
   );
@@ -169,7 +169,7 @@ async function scanIfValid(
 
 /** Skips `key=value` directories. The conditions see each value as the schema converts it. */
 async function filesThatCanMatch(
-  { schema }: RecordSource,
+  { schema, options }: RecordSource,
   files: readonly InputFile[],
   filtered: readonly { readonly alias: string; readonly column: TableColumn }[],
   conditions: readonly Expression[],
@@ -179,7 +179,7 @@ async function filesThatCanMatch(
   for (const { column } of filtered) {
     const field = column.type.id === "BLOB" ? undefined : fieldSchema(schema, column.name);
     // In another zone, the reader gives the text of a time another meaning.
-    const isLocal = isTimestamp(column.type) && action.settings.timeZone !== "UTC";
+    const isLocal = isTimestamp(column.type) && (options.timeZone ?? action.settings.timeZone) !== "UTC";
     const byFile = field === undefined || isLocal ? undefined : directoryLiterals(files, column.name, field);
     if (byFile !== undefined) literals.set(column.name, byFile);
   }

@@ -38,6 +38,8 @@ interface ParquetLayout {
   readonly format: "parquet";
   /** Whether a file may lack columns of the table, which are then null. */
   readonly mergesSchemas?: boolean;
+  /** Whether the first file has a decimal that DuckDB would read as a DOUBLE. */
+  readonly hasWideDecimals?: boolean;
   /** Set if the files belong to a Delta or Iceberg table. */
   readonly table?: TableLayout;
 }
@@ -277,14 +279,14 @@ function setQueries(spec: FileScanSpec, scans: readonly Scan[], extra: string[])
 /** Gives files with other types a scan of their own, and refuses the old forms of lists and dates that DuckDB would misread. */
 async function checkedParquetScans(
   spec: FileScanSpec,
-  { table, mergesSchemas }: FileScanSpec["layout"] & { format: "parquet" },
+  { table, mergesSchemas, hasWideDecimals }: FileScanSpec["layout"] & { format: "parquet" },
   staged: Scan[],
   extra: string[],
   connection: ScanContext["connection"],
 ): Promise<Scan[]> {
   let scans = staged;
   const mayHaveInt96 = spec.selected.some(({ column, isStored }) => isStored && containsInstant(column.type));
-  if ((spec.hasSeveralFiles || mayHaveInt96) && table === undefined) {
+  if ((spec.hasSeveralFiles || mayHaveInt96 || hasWideDecimals) && table === undefined) {
     scans = await splitByTypes(spec, scans, connection, mergesSchemas === true);
     setQueries(spec, scans, extra);
   }

@@ -2,14 +2,22 @@
 
 import { anyScalar, isDateOrTimestamp, withScalars } from "../types/changed-values.js";
 import { canBeMisread, isMisread } from "../types/misread-text.js";
-import { decimalOf, INSTANT, isInteger, isNumeric, isZoned, type SqlType, scalarType } from "../types/sql-type.js";
+import {
+  decimalOf,
+  INSTANT,
+  isInteger,
+  isNumeric,
+  isZoned,
+  PRECISE_INSTANT,
+  type SqlType,
+  scalarType,
+} from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 import type { TextCheck } from "./text-conversions.js";
 
 const TEXT = scalarType("VARCHAR");
 const DOUBLE = scalarType("DOUBLE");
 const WIDE_DECIMAL = decimalOf({ precision: 38, scale: 18 });
-const PRECISE_INSTANT = scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS");
 
 /** Returns the types that can take the place of a scalar, in the order of preference. */
 function widerTypes(type: SqlType): SqlType[] {

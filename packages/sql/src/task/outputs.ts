@@ -231,15 +231,17 @@ function objectReader({ columns, bigints, keepsDigits }: Output & { kind: "rows"
   const fields = columns.map(({ name, type, declared }) => ({
     name,
     convert: toJs(type, { bigints, keepsDigits, label: `column "${name}"`, column: name }, declared),
+    isExact: declared?.isExact === true,
   }));
   const template = Object.fromEntries(columns.map(({ name }) => [name, null]));
   return (chunk) => {
     // Copies of one template share a shape, and have an own property even for a column named `__proto__`.
     const rows = Array.from({ length: chunk.rowCount }, (): Record<string, unknown> => ({ ...template }));
-    for (const [index, { name, convert }] of fields.entries()) {
+    for (const [index, { name, convert, isExact }] of fields.entries()) {
       const vector = chunk.getColumnVector(index);
       rows.forEach((row, position) => {
         row[name] = convert(vector.getItem(position));
+        if (isExact && row[name] === undefined) delete row[name];
       });
     }
     return rows;

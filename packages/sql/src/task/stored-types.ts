@@ -1,11 +1,19 @@
 /** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
 
-import { warnOnce } from "volley/internal";
+import { durationUnits, warnOnce } from "volley/internal";
 import { childPath } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, isRounded } from "../types/changed-values.js";
 import { containsInstant, int96AsInstants, int96Query, withInt96Instants } from "../types/parquet-instants.js";
-import { type Field, fieldType, isFloat, isInteger, type SqlType, structType } from "../types/sql-type.js";
+import {
+  type Field,
+  fieldType,
+  isFloat,
+  isInteger,
+  type SqlType,
+  structType,
+  type TableColumn,
+} from "../types/sql-type.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL for the columns that a file does not store with the table's type, by name. */
@@ -19,12 +27,15 @@ export interface Returned {
   readonly columns: readonly string[];
 }
 
+/** DuckDB reads a decimal with more digits as a DOUBLE. */
+export const DECIMAL_DIGITS_MAX = 38;
+const DECIMAL_ADVICE = "Declare it in a zod schema, as z.string() to keep all digits or as z.number() to round them";
 const MERGE_ADVICE = "Read the files with mergeSchema: true";
 const SEPARATE_ADVICE = "Read the files separately, and cast the column";
 
 /** Whether an error comes from one of the conversions. */
 export function isConversionError(text: string): boolean {
-  return text.includes(MERGE_ADVICE) || text.includes(SEPARATE_ADVICE);
+  return [MERGE_ADVICE, SEPARATE_ADVICE, DECIMAL_ADVICE].some((advice) => text.includes(advice));
 }
 
 /**
@@ -36,7 +47,7 @@ export function isConversionError(text: string): boolean {
 export async function conversionsOf(
   paths: readonly string[],
   table: SqlType,
-  columns: readonly Field[],
+  columns: readonly TableColumn[],
   connection: KernelConnection,
   isMerged: boolean,
   returned: Returned = { isWhole: false, columns: [] },
@@ -44,15 +55,18 @@ export async function conversionsOf(
   const element =
     "[name, type, type_length, repetition_type, converted_type, logical_type], num_children, scale, precision";
   const result = await connection.run(
-    `SELECT list(file_name) FROM (
-       SELECT file_name, list(row(${element}) ORDER BY column_id) AS elements
+    `SELECT list(file_name), bool_or(is_wide) FROM (
+       SELECT file_name, bool_or(precision > ${DECIMAL_DIGITS_MAX}) AS is_wide, list(row(${element}) ORDER BY column_id) AS elements
        FROM parquet_schema(${fileList(paths)}) GROUP BY file_name
      ) GROUP BY elements`,
   );
+  const refusals = await otherUnits(paths, columns, connection);
   const typesToConversions = new Map<string, Conversions>();
   const pathToConversions = new Map<string, Conversions>();
-  for (const [alike] of (await result.getRowsJS()) as [string[]][]) {
+  for (const [alike, isWide] of (await result.getRowsJS()) as [string[], boolean | null][]) {
     const file = fileList([alike[0]!]);
+    for (const [name, problem] of isWide === true ? await wideDecimals(file, columns, connection) : [])
+      refusals.push(...alike.map((path): Refusal => [path, name, problem]));
     const read = structType(await connection.columnsOf(`FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`));
     warnOfIgnoredFields(read, table, returned);
     const hasInstants = columns.some(({ type }) => containsInstant(type));
@@ -71,7 +85,47 @@ export async function conversionsOf(
     if (!typesToConversions.has(key)) typesToConversions.set(key, new Map(entries));
     for (const path of alike) pathToConversions.set(path, typesToConversions.get(key)!);
   }
+  // A query that does not use the column never evaluates its error.
+  for (const [path, name, problem] of refusals)
+    pathToConversions.set(path, new Map(pathToConversions.get(path)).set(name, `error(${quoteString(problem)})`));
   return pathToConversions;
+}
+
+/** A column that DuckDB would misread in a file. */
+type Refusal = [path: string, column: string, problem: string];
+
+/** Returns the problems by column. One that a zod schema declares as a number may be rounded. */
+async function wideDecimals(file: string, columns: readonly TableColumn[], connection: KernelConnection) {
+  const query = `SELECT name, num_children, precision FROM parquet_schema(${file}) ORDER BY column_id OFFSET 1`;
+  const problems = new Map<string, string>();
+  let column: TableColumn | undefined;
+  let remaining = 0;
+  for (const [name, children, precision] of await (await connection.run(query)).getRows()) {
+    // The elements are a tree in preorder.
+    if (remaining === 0) column = columns.find((each) => each.name.toLowerCase() === String(name).toLowerCase());
+    remaining = Math.max(remaining, 1) + Number(children) - 1;
+    if (column === undefined || column.declared !== undefined || Number(precision) <= DECIMAL_DIGITS_MAX) continue;
+    const problem = `has decimals of ${precision} digits, and those of SQL have at most ${DECIMAL_DIGITS_MAX}`;
+    problems.set(column.name, `column "${column.name}" ${problem}. ${DECIMAL_ADVICE}`);
+  }
+  return problems;
+}
+
+/** Returns the query for the name and the Arrow schema of each file that has one. See `durationUnits`. */
+export function arrowSchemaQuery(files: string): string {
+  return `SELECT file_name, value::VARCHAR FROM parquet_kv_metadata(${files}) WHERE key::VARCHAR = 'ARROW:schema'`;
+}
+
+async function otherUnits(paths: readonly string[], columns: readonly TableColumn[], connection: KernelConnection) {
+  const durations = columns.filter(({ units }) => units !== undefined);
+  const rows = durations.length === 0 ? [] : await (await connection.run(arrowSchemaQuery(fileList(paths)))).getRows();
+  return rows.flatMap(([path, schema]) =>
+    durations.flatMap(({ name, units }): Refusal[] => {
+      const own = durationUnits(String(schema)).get(name)?.join(", ") ?? units;
+      const problem = `column "${name}" counts time in ${own}, but in ${units} in the first file. ${SEPARATE_ADVICE}`;
+      return own === units ? [] : [[String(path), name, problem]];
+    }),
+  );
 }
 
 /** A column of one file. It has no type if the file lacks it. */

@@ -9,6 +9,7 @@ import type {
   DuckDBListValue,
   DuckDBMapValue,
   DuckDBStructValue,
+  DuckDBTimestampNanosecondsValue,
   DuckDBTimestampValue,
   DuckDBValue,
 } from "@duckdb/node-api";
@@ -94,6 +95,8 @@ function fixedWidth(type: SqlType, values: Values): ArrayBufferView<ArrayBuffer>
   if (bits === 16) return new Int16Array(numbers);
   if (bits === 32) return new Int32Array(numbers);
   if (bits === 64) return int64(values);
+  if (type.id.endsWith("_NS"))
+    return int64(values.map((value) => (value as DuckDBTimestampNanosecondsValue | null)?.nanos ?? 0));
   if (bits === 0) return int64(values.map((value) => (value as DuckDBTimestampValue | null)?.micros ?? 0));
   const wide = values.map((value) => BigInt((value ?? 0) as number | bigint));
   return int64(wide.flatMap((value) => [value, value >> 64n]));

@@ -21,8 +21,10 @@ export function arrowSchema(arrow: typeof Arrow, columns: readonly Field[]): Arr
     DOUBLE: new arrow.Float64(),
     BLOB: new arrow.Binary(),
     DATE: new arrow.DateDay(),
-    TIMESTAMP: new arrow.TimestampMillisecond(),
-    TIMESTAMP_TZ: new arrow.TimestampMillisecond("UTC"),
+    TIMESTAMP: new arrow.TimestampMicrosecond(),
+    TIMESTAMP_TZ: new arrow.TimestampMicrosecond("UTC"),
+    TIMESTAMP_NS: new arrow.TimestampNanosecond(),
+    TIMESTAMP_TZ_NS: new arrow.TimestampNanosecond("UTC"),
   };
 
   function typeOf(type: SqlType): Arrow.DataType {

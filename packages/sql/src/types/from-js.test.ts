@@ -50,6 +50,6 @@ it("never rounds an integer, and keeps digits where it is asked to", () => {
     1.5,
     "12345678901234567.89",
   ]);
-  expect(read(INSTANT, { micros: 1n }, keep)).toBe("1970-01-01T00:00:00.000001Z");
+  expect(String((read(INSTANT, { micros: 1n }) as Date).toTemporalInstant())).toBe("1970-01-01T00:00:00.000001Z");
   expect(stateCodec(money).write(stateCodec(money).read("-0.05"))).toBe("-0.05");
 });

@@ -3,7 +3,7 @@
 import type { DuckDBBlobValue, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
 import { jsonTextOf } from "volley/formats";
-import { parseIsoDate, showValue, warnOnce } from "volley/internal";
+import { parseIsoDate, showValue } from "volley/internal";
 import {
   asStoredDate,
   bytesOf,
@@ -14,6 +14,7 @@ import {
   isUnicode,
   isValidDate,
   kindOf,
+  savedTimeReporter,
   ticksOfTime,
   unscaledDecimal,
   type ValueType,
@@ -29,10 +30,12 @@ const HAS_OFFSET = /:[\d.]+[+-]/;
 export type FromJs = (value: unknown) => DuckDBValue;
 
 /** `label` names the value in an error, such as `column "id"`. The converter throws INVALID_DATA. */
-export function fromJs(type: SqlType, label: string, declared?: ValueType): FromJs {
+export function fromJs(type: SqlType, label: string, declared?: ValueType, column?: string): FromJs {
   const convert = tryFromJs(type, label, declared);
+  const report = column !== undefined && isTimestamp(type) ? savedTimeReporter(column) : undefined;
   return (value) => {
     if (value === null || value === undefined) return null;
+    report?.(value);
     const converted = convert(asStoredDate(value));
     if (converted !== undefined) return converted;
     const hint = hintFor(value, type);
@@ -51,17 +54,12 @@ function hintFor(value: unknown, type: SqlType): string {
   return isUnicode(value) ? ". To parse text, give it the type varchar, and cast that" : ", which has a lone surrogate";
 }
 
-/** Returns the microseconds of a Date or of ISO 8601 text. */
-function microsecondsOf(value: unknown, isInstant: boolean, label: string): bigint | undefined {
-  if (isValidDate(value)) return BigInt(value.getTime()) * 1000n;
-  if (typeof value !== "string") return undefined;
+/** Returns a Date or ISO 8601 text as a count of `tick` nanoseconds, rounded down. */
+function ticksOf(value: unknown, isInstant: boolean, tick: bigint): bigint | undefined {
+  if (typeof value !== "string") return ticksOfTime(value, tick);
   // SQL would read an instant without a zone in the session's, and would ignore the offset of a local time.
   if (isInstant ? !HAS_OFFSET.test(value) && !value.endsWith("Z") : HAS_OFFSET.test(value)) return undefined;
-  const nanoseconds = ticksOfTime(value, 1n);
-  if (nanoseconds === undefined) return undefined;
-  const rest = ((nanoseconds % 1000n) + 1000n) % 1000n;
-  if (rest !== 0n) warnOnce("PRECISION_LOST", `${label} has digits below a microsecond, so they were rounded down`);
-  return (nanoseconds - rest) / 1000n;
+  return ticksOfTime(parseIsoDate(value), tick);
 }
 
 /** The returned function returns undefined for a value that does not fit. */
@@ -107,8 +105,17 @@ function tryFromJs(
     case "TIMESTAMP_TZ": {
       const Timestamp = id === "TIMESTAMP" ? api.DuckDBTimestampValue : api.DuckDBTimestampTZValue;
       return (value) => {
-        const micros = microsecondsOf(value, id === "TIMESTAMP_TZ", label);
+        const micros = ticksOf(value, id === "TIMESTAMP_TZ", 1000n);
         return micros === undefined ? undefined : new Timestamp(micros);
+      };
+    }
+    case "TIMESTAMP_NS":
+    case "TIMESTAMP_TZ_NS": {
+      const Timestamp =
+        id === "TIMESTAMP_NS" ? api.DuckDBTimestampNanosecondsValue : api.DuckDBTimestampTZNanosecondsValue;
+      return (value) => {
+        const nanos = ticksOf(value, id === "TIMESTAMP_TZ_NS", 1n);
+        return nanos === undefined || BigInt.asIntN(64, nanos) !== nanos ? undefined : new Timestamp(nanos);
       };
     }
     case "LIST": {

@@ -55,7 +55,7 @@ it("passes the less common types to JavaScript as text", () => {
   expect(types.map((type) => transferType(type).sql)).toEqual([
     STRUCT.sql,
     "VARCHAR",
-    "MAP(VARCHAR, TIMESTAMP[])",
-    "TIMESTAMPTZ",
+    "MAP(VARCHAR, TIMESTAMP_NS[])",
+    "TIMESTAMP_TZ_NS",
   ]);
 });

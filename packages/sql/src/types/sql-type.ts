@@ -51,6 +51,8 @@ export interface TableColumn extends Field {
   readonly collatedType?: string;
   /** Set if its type is inferred from text that is not plain. See analysis/written-columns.ts. */
   readonly written?: Written | undefined;
+  /** The units of the durations in it, according to the first file. DuckDB reads them as plain integers. */
+  readonly units?: string | undefined;
 }
 
 export interface Written {
@@ -70,6 +72,7 @@ export function scalarType(id: ScalarId, sql: string = id): SqlType {
 
 /** A point in time, which Spark calls `timestamp`. DuckDB's TIMESTAMP is the time on a wall clock instead. */
 export const INSTANT = scalarType("TIMESTAMP_TZ", "TIMESTAMP WITH TIME ZONE");
+export const PRECISE_INSTANT = scalarType("TIMESTAMP_TZ_NS", "TIMESTAMPTZ_NS");
 
 export function decimalOf({ precision, scale }: Digits): SqlType {
   return { id: "DECIMAL", sql: `DECIMAL(${precision},${scale})`, children: [], precision, scale };
@@ -185,38 +188,36 @@ export function describeType(type: DuckDBType): SqlType {
 
 const CONVERTED_DIRECTLY = new Set(
   `BOOLEAN TINYINT SMALLINT INTEGER BIGINT HUGEINT UTINYINT USMALLINT UINTEGER UBIGINT UHUGEINT FLOAT DOUBLE BLOB DATE
-  TIMESTAMP TIMESTAMP_TZ`.split(/\s+/),
+  TIMESTAMP TIMESTAMP_TZ TIMESTAMP_NS TIMESTAMP_TZ_NS`.split(/\s+/),
 );
 
 /**
  * Returns the type in which values cross between DuckDB and JavaScript. DuckDB casts to and from it, so that the text
- * of the less common types is DuckDB's own.
+ * of the less common types is DuckDB's own. A VARIANT is text too, unless it is kept for the rows of a result.
  */
-export function transferType(type: SqlType): SqlType {
-  if (CONVERTED_DIRECTLY.has(type.id)) return type;
+export function transferType(type: SqlType, keepsVariants = false): SqlType {
+  if (CONVERTED_DIRECTLY.has(type.id) || (keepsVariants && type.id === "VARIANT")) return type;
+  const transfer = (child: SqlType) => transferType(child, keepsVariants);
   switch (type.id) {
     case "TIMESTAMP_S":
     case "TIMESTAMP_MS":
-    case "TIMESTAMP_NS":
       return scalarType("TIMESTAMP");
-    case "TIMESTAMP_TZ_NS":
-      return scalarType("TIMESTAMP_TZ", "TIMESTAMPTZ");
     case "LIST":
     case "ARRAY":
-      return listType(transferType(childType(type)));
+      return listType(transfer(childType(type)));
     case "MAP":
-      return mapType(transferType(childType(type, 0)), transferType(childType(type, 1)));
+      return mapType(transfer(childType(type, 0)), transfer(childType(type, 1)));
     case "STRUCT":
       if (type.children.length === 0) return scalarType("VARCHAR");
-      return structType(type.children.map((child) => ({ name: child.name, type: transferType(child.type) })));
+      return structType(type.children.map((child) => ({ name: child.name, type: transfer(child.type) })));
     default:
       return scalarType("VARCHAR");
   }
 }
 
 /** Returns the expression by which a query passes a value of `type` to JavaScript. */
-export function toTransfer(sql: string, type: SqlType): string {
-  return `CAST(${sql} AS ${transferType(type).sql})`;
+export function toTransfer(sql: string, type: SqlType, keepsVariants = false): string {
+  return `CAST(${sql} AS ${transferType(type, keepsVariants).sql})`;
 }
 
 /** Returns the binding's object for a result of `transferType`. */
@@ -234,6 +235,8 @@ export function nativeType(type: SqlType): DuckDBType {
       );
     case "TIMESTAMP_TZ":
       return api.TIMESTAMPTZ;
+    case "TIMESTAMP_TZ_NS":
+      return api.TIMESTAMPTZ_NS;
     default:
       return api[type.id as "INTEGER"];
   }

@@ -6,14 +6,16 @@ import type {
   DuckDBListValue,
   DuckDBMapValue,
   DuckDBStructValue,
+  DuckDBTimestampNanosecondsValue,
   DuckDBTimestampValue,
   DuckDBValue,
 } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { parseJsonColumn } from "volley/formats";
-import { warnOnce } from "volley/internal";
-import { roundingReporter, tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
-import { childType, decimalDigits, isZoned, type SqlType, transferType } from "./sql-type.js";
+import { parseJsonColumn, variantInteger, variantNumber } from "volley/formats";
+import { dateOfNanoseconds, digitsReporter, warnOnce } from "volley/internal";
+import { asTimeClass, tickOf, timeReader, UNKNOWN_TYPE, unscaledDecimal, type ValueType } from "volley/schema";
+import { duckdb } from "../base/duckdb.js";
+import { childType, decimalDigits, type SqlType, transferType } from "./sql-type.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 export const MS_PER_DAY = 86_400_000;
@@ -27,7 +29,7 @@ export type ToJs = (value: DuckDBValue) => unknown;
 export interface ToJsOptions {
   /** Whether integers wider than 32 bits become bigints. */
   readonly bigints: boolean;
-  /** Whether a value that a number or a Date cannot hold becomes a bigint or text, which the writers of RDDs store exactly. */
+  /** Whether a value that a number cannot hold becomes a bigint or text, which the writers of RDDs store exactly. */
   readonly keepsDigits?: boolean | undefined;
   /** Names the value in an error, such as `column "id"`. */
   readonly label: string;
@@ -49,6 +51,7 @@ function nonNullToJs(
 ): ((value: never) => unknown) | undefined {
   if (declared?.kind === "unknown" && declared.isJson === true) return parseJsonColumn;
   if (type.id === "DECIMAL") return declared?.kind === "decimal" ? undefined : decimalReader(type, options, declared);
+  if (type.id === "VARIANT") return variantToJs;
   if (type.id === "BIGNUM") return (text: string) => toInteger(BigInt(text), options);
   if (type.id === "STRUCT" && type.children.length === 0) return () => ({});
   switch (transferType(type).id) {
@@ -58,10 +61,19 @@ function nonNullToJs(
     case "UHUGEINT":
       return declared?.kind === "bigint" ? undefined : (value: bigint) => toInteger(value, options);
     case "DATE":
-      return (day: DuckDBDateValue) => toDate(day, options);
+      return timeConverter((day: DuckDBDateValue) => toDate(day, options), declared);
     case "TIMESTAMP":
-    case "TIMESTAMP_TZ":
-      return timestampReader(type, options, declared);
+    case "TIMESTAMP_TZ": {
+      const read = timeReader(tickOf("timestamp_us"), UNKNOWN_TYPE, options.column);
+      return timeConverter(({ micros }: DuckDBTimestampValue) => read(micros), declared);
+    }
+    case "TIMESTAMP_NS":
+    case "TIMESTAMP_TZ_NS": {
+      const read = timeReader(tickOf("timestamp_ns"), UNKNOWN_TYPE, options.column);
+      const toTime = ({ nanos, isFinite }: DuckDBTimestampNanosecondsValue) =>
+        isFinite ? read(nanos) : new Date(Number.NaN);
+      return timeConverter(toTime, declared);
+    }
     case "BLOB":
       return ({ bytes }: DuckDBBlobValue) => new Uint8Array(bytes);
     case "LIST": {
@@ -87,28 +99,42 @@ function nonNullToJs(
       }));
       if (declared?.kind === "struct" && declared.isTuple === true)
         return ({ entries }: DuckDBStructValue) => fields.map(({ name, convert }) => convert(entries[name] ?? null));
-      return ({ entries }: DuckDBStructValue) =>
-        Object.fromEntries(fields.map(({ name, convert }) => [name, convert(entries[name] ?? null)]));
+      const exact = fields.filter(({ name }) => declaredField(declared, name)?.isExact === true);
+      return ({ entries }: DuckDBStructValue) => {
+        const struct = Object.fromEntries(fields.map(({ name, convert }) => [name, convert(entries[name] ?? null)]));
+        for (const { name } of exact) if (struct[name] === undefined) delete struct[name];
+        return struct;
+      };
     }
     default:
       return undefined;
   }
 }
 
-function timestampReader(
-  type: SqlType,
-  { keepsDigits, column }: ToJsOptions,
-  declared: ValueType | undefined,
-): (value: DuckDBTimestampValue) => Date | string {
-  const dateOfMicroseconds = timeReader(
-    tickOf("timestamp_us"),
-    declared?.kind === "date" ? declared : UNKNOWN_TYPE,
-    column,
-  );
-  if (!keepsDigits) return ({ micros }) => dateOfMicroseconds(micros);
-  const stored = isZoned(type) ? "timestamp_us" : "local_timestamp_us";
-  const textOfMicroseconds = timeReader(tickOf(stored), { kind: "string", stored });
-  return ({ micros }) => (micros % 1000n === 0n ? dateOfMicroseconds(micros) : textOfMicroseconds(micros));
+/** Returns the values of the class of `Temporal` that a schema asks for, instead of Dates. */
+function timeConverter<V>(read: (value: V) => unknown, declared: ValueType | undefined): (value: V) => unknown {
+  const timeClass = declared?.kind === "date" ? declared.timeClass : undefined;
+  return timeClass === undefined ? read : (value) => asTimeClass(read(value), timeClass);
+}
+
+/** Returns what the readers of RDDs return for a VARIANT. */
+function variantToJs(value: DuckDBValue): unknown {
+  const api = duckdb();
+  if (typeof value === "bigint") return variantInteger(value);
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof api.DuckDBVariantValue) return variantToJs(value.value);
+  if (value instanceof api.DuckDBDecimalValue) return variantNumber(value.value, value.scale);
+  if (value instanceof api.DuckDBBlobValue) return new Uint8Array(value.bytes);
+  if (value instanceof api.DuckDBTimeValue) return value.micros;
+  if ("items" in value) return value.items.map(variantToJs);
+  if (value instanceof api.DuckDBStructValue)
+    return Object.fromEntries(Object.entries(value.entries).map(([name, field]) => [name, variantToJs(field)]));
+  if (value instanceof api.DuckDBDateValue) return new Date(value.days * MS_PER_DAY);
+  if (value instanceof api.DuckDBTimestampValue || value instanceof api.DuckDBTimestampTZValue)
+    return dateOfNanoseconds(value.micros * 1000n);
+  const isTimestamp =
+    value instanceof api.DuckDBTimestampNanosecondsValue || value instanceof api.DuckDBTimestampTZNanosecondsValue;
+  return isTimestamp ? dateOfNanoseconds(value.nanos) : String(value);
 }
 
 /** Converts the text of a decimal to the nearest number, and has the driver warn if that drops digits. */
@@ -119,7 +145,14 @@ function decimalReader(
 ): (text: string) => number | string {
   const { precision, scale } = decimalDigits(type);
   const isDeclared = declared?.kind === "number";
-  const report = roundingReporter("decimals", column === undefined ? undefined : { name: column, isDeclared });
+  const subject =
+    column === undefined
+      ? "the input"
+      : `column ${JSON.stringify(column)}${isDeclared ? ", as its schema declares it," : ""}`;
+  const report =
+    column === undefined
+      ? undefined
+      : digitsReporter({ column, event: isDeclared ? "roundedDeclaredDecimal" : "roundedDecimal" });
   let hasWarned = false;
   return (text) => {
     const number = Number(text);
@@ -134,7 +167,12 @@ function decimalReader(
           "value to VARCHAR. To accept the rounding, cast it to DOUBLE",
       );
     hasWarned = true;
-    report();
+    report?.();
+    warnOnce(
+      "PRECISION_LOST",
+      `${subject} has decimals with more digits than a number holds, so they were rounded. To keep all digits, cast the ` +
+        "value to VARCHAR. To accept the rounding, cast it to DOUBLE",
+    );
     return number;
   };
 }

@@ -17,6 +17,7 @@ import {
   INSTANT,
   listType,
   mapType,
+  PRECISE_INSTANT,
   type ScalarId,
   type SqlType,
   scalarType,
@@ -52,6 +53,7 @@ const STORED_TYPES: Readonly<Record<string, StoredType>> = {
   TIMESTAMP_MS: "local_timestamp_ms",
   TIMESTAMP_NS: "local_timestamp_ns",
   TIMESTAMP_TZ: "timestamp_us",
+  TIMESTAMP_TZ_NS: "timestamp_ns",
 };
 
 /** Returns the type in which the writers of RDDs store the values of a column. It is `unknown` if they must infer it. */
@@ -93,11 +95,15 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
     default: {
       if (type.isJson === true) return scalarType("VARCHAR", "JSON");
       const usual =
-        type.kind === "date"
-          ? dateType(type.stored)
-          : scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
+        type.kind === "date" ? dateType(type) : scalarType(type.isWide === true ? "HUGEINT" : SCALAR_IDS[type.kind]);
       // Dates that were read as text stay text.
-      if (!keepsStored || type.stored === undefined || (type.kind === "string" && isTemporal(type.stored)))
+      const isDeclared = type.timeClass !== undefined || type.stored === "uint64";
+      if (
+        !(keepsStored || isDeclared) ||
+        type.isWide === true ||
+        type.stored === undefined ||
+        (type.kind === "string" && isTemporal(type.stored))
+      )
         return usual;
       return storedSqlType(type.stored) ?? usual;
     }
@@ -105,8 +111,10 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
 }
 
 /** A Date is an instant, unless its schema says that it is a day or the time on a wall clock. */
-function dateType(stored: StoredType | undefined): SqlType {
-  return stored === undefined || stored.startsWith("timestamp") ? INSTANT : scalarType("TIMESTAMP");
+function dateType({ stored, isWide }: Extract<ValueType, { kind: ScalarKind }>): SqlType {
+  const isInstant = stored === undefined || stored.startsWith("timestamp");
+  if (isWide === true) return isInstant ? PRECISE_INSTANT : scalarType("TIMESTAMP_NS");
+  return isInstant ? INSTANT : scalarType("TIMESTAMP");
 }
 
 function storedSqlType(stored: StoredType): SqlType | undefined {

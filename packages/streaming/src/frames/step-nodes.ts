@@ -37,7 +37,7 @@ export function stepNodes(input: StreamNode, steps: readonly IncrementalStep[], 
   let node = input;
   for (const step of steps) {
     const frameReader = node.kind === "source" && hasPlainFiles(node.source) ? step.frameReader : undefined;
-    node = { ...nodeOfStep(node, step, query), takesTimesAsText: step.takesTimesAsText, frameReader };
+    node = { ...nodeOfStep(node, step, query), frameReader };
     // The last step reports its event times for the progress, but yields plain rows, so there is no time to remove.
     if (step.state === undefined && step.hasWatermark) node = stateless(node, ([rows]) => rows);
     if (step.state?.kind === "deduplication") node = deduplication(node, step.state, query);

@@ -4,9 +4,9 @@
  */
 
 import type { RDD } from "volley";
-import { KeyMap, keysEqual } from "volley/extend";
+import { KeyMap } from "volley/extend";
 import { isRecord } from "volley/schema";
-import { ABSENT, createEntry, type Entry, NEVER } from "../state/entry.js";
+import { ABSENT, createEntry, type Entry, isEntryOf, NEVER } from "../state/entry.js";
 import type { StateReader } from "../state/state-reader.js";
 import type { Changes, StateUpdater } from "../state/state-tasks.js";
 import { dropLateRows, keyTimedRows, type RowFunction, type Timed } from "./event-time.js";
@@ -85,7 +85,7 @@ function joinUpdater({ beforeMs, afterMs, joinType }: JoinSettings, batch: Batch
     const { hash, key, time } = others[0]!;
     // The ranges have a margin for the rounding of fractional times.
     const range = { side, from: time - lifetimesMs[side] - 1, to: others.at(-1)!.eventTimer + 1 };
-    return state.read(hash, range).filter((entry) => keysEqual(entry.key, key)) as Buffered[];
+    return state.read(hash, range).filter((entry) => isEntryOf(entry, key)) as Buffered[];
   }
 
   /** Both sides are sorted by time. Adds the left entries that match for the first time to `matched`. */

@@ -202,13 +202,8 @@ export class QueryExecution {
       if (settings.intervalMs === 0) this.#alarm.wake();
     };
     for (const [index, node] of stream.sources.entries()) {
-      const readsTimesAsText =
-        stream.nodes.every((other) => other.takesTimesAsText || !other.parents.includes(node)) &&
-        node !== stream.nodes.at(-1);
       const log = { directory, epoch, prefix: `sources/${stream.sourceIds[index]}` };
-      this.#readers.push(
-        node.source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn, readsTimesAsText }),
-      );
+      this.#readers.push(node.source.open({ context, numPartitions: metadata.numPartitions, log, signal, wake, warn }));
     }
   }
 

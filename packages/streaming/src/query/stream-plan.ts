@@ -16,8 +16,6 @@ interface NodeBase {
   readonly parents: readonly StreamNode[];
   /** The delay of the `withWatermark` that the rows' event time comes from. Undefined if they have no event time. */
   readonly delayMs: number | undefined;
-  /** Whether the timestamps in the rows of its parent may be ISO 8601 text instead of Dates. */
-  readonly takesTimesAsText?: boolean;
   /** Set if it is the first step of a DataFrame that can read the files of its parent, which is a source. */
   readonly frameReader?: FrameReader | undefined;
   /** The user's functions that select its rows or their keys. */

@@ -37,7 +37,7 @@ export interface SinkContext {
  * @see Spark's Sink
  */
 export interface Sink<T> {
-  /** @internal Whether it stores a bigint, or the text of a decimal or a time, in a column of the type that the RDD declares. */
+  /** @internal Whether it stores a bigint, or the text of a decimal, in a column of the type that the RDD declares. */
   readonly storesExactValues?: boolean;
   /** @internal Set by a built-in sink in which a row does not replace the earlier one with its key. */
   readonly unkeyed?: UnkeyedSink | undefined;

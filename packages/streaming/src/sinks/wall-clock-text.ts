@@ -2,7 +2,8 @@
 
 import type { RDD } from "volley";
 import { CallSite } from "volley/extend";
-import { declareRowType, isRecord, isValidDate, rowTypeOf, type ValueType } from "volley/schema";
+import { exactIsoText } from "volley/internal";
+import { asStoredDate, declareRowType, isRecord, isValidDate, rowTypeOf, type ValueType } from "volley/schema";
 
 /** Returns the rows with text in place of the values that their declared type says are days or local times. */
 export async function withWallClockText(rdd: RDD<unknown>): Promise<RDD<unknown>> {
@@ -35,8 +36,8 @@ function typeAsText(type: ValueType): ValueType {
 
 function valueAsText(type: ValueType, value: unknown): unknown {
   if (type.kind === "date" && isWallClock(type)) {
-    // A time with microseconds is text already.
-    const text = isValidDate(value) ? value.toISOString() : value;
+    const date = asStoredDate(value);
+    const text = isValidDate(date) ? exactIsoText(date) : value;
     if (typeof text !== "string") return value;
     return type.stored === "date"
       ? text.replace(/T.*/, "")

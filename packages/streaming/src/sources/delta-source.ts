@@ -116,7 +116,7 @@ class DeltaSource extends BuiltInSource<unknown> {
     return readDeltaBatch(call, range, { ...options, minPartitions: 1 });
   }
 
-  open({ context, signal, numPartitions, readsTimesAsText }: ReaderContext): SourceReader<unknown> {
+  open({ context, signal, numPartitions }: ReaderContext): SourceReader<unknown> {
     const { maxCommitsPerTrigger = COMMITS_PER_TRIGGER, changes = false, ...options } = this.#options;
     const call = { context, path: this.#path, site: this.#site, signal };
     /** The end that `limitToAvailable` has fixed. */
@@ -134,7 +134,7 @@ class DeltaSource extends BuiltInSource<unknown> {
         for (const read of start === null ? [end] : [start, end]) await requireSameTable(call, options, read, latest);
       },
     });
-    const batchOptions = { ...options, minPartitions: numPartitions, readsTimesAsText };
+    const batchOptions = { ...options, minPartitions: numPartitions };
     return {
       async limitToAvailable() {
         limit = await latestDeltaOffset(call, options);

@@ -203,8 +203,8 @@ export class FileReader implements SourceReader<unknown> {
 
   /** Logs what the files of the batch add to the known formats, before any of their rows is read. */
   async #optionsOfBatch(end: Offset, format: FileFormat, inputs: readonly InputFile[]) {
-    const { context, numPartitions: minPartitions, readsTimesAsText, signal } = this.#query;
-    const options = { ...this.#settings.readerOptions, minPartitions, readsTimesAsText };
+    const { context, numPartitions: minPartitions, signal } = this.#query;
+    const options = { ...this.#settings.readerOptions, minPartitions };
     if (format !== "csv" || options.schema === undefined) return options;
     const entry = await this.#entry(end as string);
     const call = { context, collect: <T>(rdd: RDD<T>) => collectStep(rdd, signal) };
@@ -315,8 +315,8 @@ export class FileReader implements SourceReader<unknown> {
   async #hasBadRecord(part: InputFile, findings: CsvFindings | undefined): Promise<boolean> {
     const { format, readerOptions } = this.#settings;
     if (format === undefined) return false;
-    const { context, readsTimesAsText, signal } = this.#query;
-    const options = { ...readerOptions, readsTimesAsText, findings };
+    const { context, signal } = this.#query;
+    const options = { ...readerOptions, findings };
     try {
       await readRecordFiles(context, format, [part], "fileSource", options).count({ signal });
       return false;

@@ -39,8 +39,6 @@ export interface ReaderContext {
   /** Tells an idle query that there may be new rows. */
   readonly wake: () => void;
   readonly warn: Warn;
-  /** Whether only DataFrames read the rows. They take timestamps as text, which keeps the digits that a Date lacks. */
-  readonly readsTimesAsText: boolean;
 }
 
 export interface SourceLog {

@@ -1,6 +1,7 @@
 /** The unit in which state is stored, and the order of the entries in a segment. */
 
 import { keysEqual, partitionOfKey } from "volley/extend";
+import { roundedKeysEqual } from "volley/internal";
 
 /** Marks a key without state or without input. `undefined` cannot, because it is a valid total. */
 export const ABSENT = Symbol("absent");
@@ -25,6 +26,8 @@ export interface Entry {
   readonly clockTimer: number;
   /** The clock time at which the entry's time to live ends. */
   readonly expiresAt: number;
+  /** 1 if Volley 0.1 stored the key, and so dropped the digits of its Dates below a millisecond. Otherwise 0. */
+  readonly isRounded: number;
 }
 
 export function hashOf(key: unknown): number {
@@ -32,7 +35,22 @@ export function hashOf(key: unknown): number {
 }
 
 export function createEntry(hash: number, key: unknown, value: unknown) {
-  return { hash, key, value, side: 0, time: 0, batchId: 0, eventTimer: NEVER, clockTimer: NEVER, expiresAt: NEVER };
+  return {
+    hash,
+    key,
+    value,
+    side: 0,
+    time: 0,
+    batchId: 0,
+    eventTimer: NEVER,
+    clockTimer: NEVER,
+    expiresAt: NEVER,
+    isRounded: 0,
+  };
+}
+
+export function isEntryOf(entry: Entry, key: unknown): boolean {
+  return entry.isRounded === 1 ? roundedKeysEqual(entry.key, key) : keysEqual(entry.key, key);
 }
 
 export function compareEntries(a: Entry, b: Entry): number {

@@ -1,7 +1,6 @@
 /** Runs the operators that have one value per key, and applies the time to live. */
 
-import { keysEqual } from "volley/extend";
-import { ABSENT, createEntry, type Entry, type Maybe, NEVER } from "./entry.js";
+import { ABSENT, createEntry, type Entry, isEntryOf, type Maybe, NEVER } from "./entry.js";
 import type { Changes, KeyInput, StateUpdater } from "./state-tasks.js";
 
 /** The behavior of such an operator in one batch. A key has state `S`, and at most one input `I` per batch. */
@@ -54,11 +53,13 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
     const expiresAt = input === ABSENT ? oldExpiresAt : clockMs + timeToLiveMs;
     // An update may have modified an object in place, as `state.count++` does.
     const mayBeModified = isUpdated && typeof state === "object" && (logic.isChangedBy?.(input) ?? true);
-    if (mayBeModified || !isStored(state, expiresAt, old)) changes.entries.push(entryOf(hash, key, state, expiresAt));
+    if (mayBeModified || !isStored(state, expiresAt, old))
+      changes.entries.push(entryOf(hash, key, state, expiresAt, old));
   }
 
-  function entryOf(hash: number, key: unknown, state: unknown, expiresAt: number): Entry {
+  function entryOf(hash: number, key: unknown, state: unknown, expiresAt: number, old: Entry | undefined): Entry {
     const entry = createEntry(hash, key, state);
+    entry.isRounded = old?.isRounded ?? 0;
     if (state === ABSENT) return entry;
     entry.eventTimer = logic.eventTimer?.(key, state) ?? NEVER;
     entry.clockTimer = logic.clockTimer?.(state) ?? NEVER;
@@ -67,12 +68,21 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
   }
 
   function* visitKeys(hash: number, inputs: readonly KeyInput[], stored: Entry[], changes: Changes) {
+    const unvisited = new Set(stored);
+    const first = changes.entries.length;
     for (const [key, input] of inputs) {
-      const at = stored.findIndex((entry) => keysEqual(entry.key, key));
-      const old = at < 0 ? undefined : stored.splice(at, 1)[0];
+      const at = stored.findIndex((entry) => isEntryOf(entry, key));
+      const old = stored[at];
+      const count = changes.entries.length;
       yield* visitKey(hash, old === undefined ? key : old.key, old, input, changes);
+      if (old === undefined) continue;
+      unvisited.delete(old);
+      if (changes.entries.length === count) continue;
+      // A rounded key may match a later input too, which continues from this version and replaces it.
+      stored[at] = changes.entries.at(-1)!;
+      if (changes.entries.includes(old, first)) changes.entries.splice(changes.entries.indexOf(old, first), 1);
     }
-    for (const old of stored) yield* visitKey(hash, old.key, old, ABSENT, changes);
+    for (const old of unvisited) yield* visitKey(hash, old.key, old, ABSENT, changes);
   }
 
   return {
@@ -82,7 +92,7 @@ export function keyedUpdater(createLogic: () => StateLogic, expiry: Expiry): Sta
       const input = inputs[0];
       const old = stored[0];
       // Few keys share a hash, and another level of generators is a large part of the cost of a key.
-      if (inputs.length === 1 && stored.length <= 1 && (old === undefined || keysEqual(old.key, input![0])))
+      if (inputs.length === 1 && stored.length <= 1 && (old === undefined || isEntryOf(old, input![0])))
         return visitKey(hash, old === undefined ? input![0] : old.key, old, input![1], changes);
       return visitKeys(hash, inputs, stored, changes);
     },

@@ -17,7 +17,9 @@ const PAGE_BYTES = 1 << 20;
 const LENGTH_BYTES = 4;
 
 /** A chunk stores only those of these fields in which some entry differs from the default. */
-const OPTIONAL_FIELDS = ["side", "time", "batchId", "eventTimer", "clockTimer", "expiresAt"] as const;
+const OPTIONAL_FIELDS = ["side", "time", "batchId", "eventTimer", "clockTimer", "expiresAt", "isRounded"] as const;
+/** Only the chunks of Volley 0.1 lack this field. In later ones, its column is empty if it is unused. */
+const IS_ROUNDED = OPTIONAL_FIELDS.indexOf("isRounded");
 type OptionalField = (typeof OPTIONAL_FIELDS)[number];
 type Chunk = [keys: unknown[], values: unknown[], removed: number[], ...columns: [field: number, values: number[]][]];
 
@@ -48,13 +50,16 @@ export function decodeChunk(page: Page, chunk: number): Entry[] {
   for (const [field, column] of columns) {
     for (let at = 0; at < column.length; at++) entries[at]![OPTIONAL_FIELDS[field]!] = column[at]!;
   }
+  if (!columns.some(([field]) => field === IS_ROUNDED)) {
+    for (const entry of entries) entry.isRounded = Number(typeof entry.key === "object");
+  }
   return entries;
 }
 
 function encodeChunk(entries: readonly Entry[]): Uint8Array {
   const chunk: Chunk = [[], [], []];
   const used = new Set<OptionalField>();
-  for (const { key, value, side, time, batchId, eventTimer, clockTimer, expiresAt } of entries) {
+  for (const { key, value, side, time, batchId, eventTimer, clockTimer, expiresAt, isRounded } of entries) {
     if (value === ABSENT) chunk[2].push(chunk[0].length);
     chunk[0].push(key);
     chunk[1].push(value === ABSENT ? undefined : value);
@@ -62,7 +67,9 @@ function encodeChunk(entries: readonly Entry[]): Uint8Array {
     if (eventTimer !== NEVER) used.add("eventTimer");
     if (clockTimer !== NEVER) used.add("clockTimer");
     if (expiresAt !== NEVER) used.add("expiresAt");
+    if (isRounded === 1) used.add("isRounded");
   }
+  if (!used.has("isRounded")) chunk.push([IS_ROUNDED, []]);
   for (const field of used) chunk.push([OPTIONAL_FIELDS.indexOf(field), entries.map((entry) => entry[field])]);
   return serialize(chunk);
 }

@@ -1,3 +1,5 @@
+import { nanosecondsOf } from "@volley/engine/lib/values/exact-dates.js";
+
 /**
  * Test helper that describes where two values differ, or returns undefined if one is an exact copy of the other. It is
  * stricter than deepStrictEqual: it compares property order, holes, -0, invalid Dates and shared references.
@@ -48,7 +50,7 @@ function described(value: object, names: readonly (string | symbol)[]): string {
 /** Describes an object's internal state, which is not visible in its properties. */
 function internals(value: object): string {
   if (Array.isArray(value)) return `array of ${value.length}`;
-  if (value instanceof Date) return `date ${Date.prototype.getTime.call(value)}`;
+  if (value instanceof Date) return `date ${Date.prototype.getTime.call(value)} ${nanosecondsOf(value)}`;
   if (value instanceof RegExp) return `${RegExp.prototype.toString.call(value)} at ${value.lastIndex}`;
   if (String(Reflect.get(value, Symbol.toStringTag)).startsWith("Temporal.")) return String(value);
   if (value instanceof URL) return value.href;

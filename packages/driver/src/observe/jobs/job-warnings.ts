@@ -1,8 +1,8 @@
 /** Passes on the warnings of tasks, and warns when a stored result cannot keep the values that made it. */
 
-import { Findings } from "@volley/engine/lib/task-warnings.js";
+import { digitsReportOf, Findings } from "@volley/engine/lib/task-warnings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
-import { recordRounding } from "@volley/engine/lineage/rounding-reports.js";
+import { digitsRecorder } from "@volley/engine/lineage/rounding-reports.js";
 import type { Warnings } from "../warnings.js";
 import type { JobHooks, JobListener, ObservedJob } from "./job-listeners.js";
 
@@ -18,12 +18,14 @@ export class JobWarnings implements JobListener {
   onJobStart({ action, request }: ObservedJob): JobHooks {
     const findings = this.#actionToFindings.get(action) ?? new Findings();
     this.#actionToFindings.set(action, findings);
+    const recordDigits = digitsRecorder(request.node);
     return {
-      onWarning: (code, message) => {
-        if (code === "PRECISION_LOST") recordRounding(request.node, message);
-        this.#warnings.once(code, message);
+      onWarning: (code, message) => this.#warnings.once(code, message),
+      onFinding: (finding) => {
+        const report = digitsReportOf(finding);
+        if (report === undefined) findings.add(finding);
+        else recordDigits(report);
       },
-      onFinding: (finding) => findings.add(finding),
     };
   }
 

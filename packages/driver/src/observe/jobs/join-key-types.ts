@@ -71,6 +71,8 @@ function warningOf({ operator, place, inputToTypes }: Join): string | undefined 
 function conversion(types: string): string {
   if (/\bbigint\b/.test(types))
     return ", as in BigInt(id). A 64-bit integer is a bigint in parquetFile, and a number in SQL";
+  if (/\b(Instant|PlainDate(Time)?)\b/.test(types))
+    return ", or read them as that class, with a schema such as z.instanceof(Temporal.PlainDate)";
   if (/\bDate\b/.test(types)) return ", as in new Date(day)";
   return /\bstring\b/.test(types) ? ", as in String(id)" : "";
 }

@@ -3,10 +3,11 @@
  * batch throws BLOCK_CORRUPT and costs no more than a valid batch of the same size.
  */
 
-import type { BytesType, ColumnType, NullKind, StructType, VectorType } from "../column-type.js";
+import type { BytesType, ColumnType, NullKind, StructType, TimeType, VectorType } from "../column-type.js";
 import { type ArrayOf, VECTOR_CLASSES } from "../encode/plan-binary.js";
 import { corruptBlock } from "../ipc/flatbuffer-reader.js";
 import { decodeStrings } from "../strings/utf8-decode.js";
+import { readTime } from "../time-words.js";
 import type { ClassRegistry, DictionaryColumn, StringColumn } from "../types.js";
 import { ValueDecoder } from "../values/value-decoder.js";
 import { ColumnBuffers, isSet } from "./column-buffers.js";
@@ -59,6 +60,8 @@ export class ColumnDecoder {
         );
       case "date":
         return this.#withNulls(this.#dates(location, count), location, count);
+      case "time":
+        return this.#withNulls(this.#times(location, type, count), location, count);
       case "any":
         return this.#any(location, count);
       case "list":
@@ -166,6 +169,13 @@ export class ColumnDecoder {
     const times = this.parts.timesOf(location, count);
     const values = new Array<Date>(count);
     for (let i = 0; i < count; i++) values[i] = new Date(times[i]!);
+    return values;
+  }
+
+  #times(location: ColumnLocation, { form }: TimeType, count: number): object[] {
+    const words = this.parts.array(Int32Array, location.buffer + 1, count * 2);
+    const values = new Array<object>(count);
+    for (let i = 0; i < count; i++) values[i] = readTime(words, i, form);
     return values;
   }
 

@@ -6,6 +6,7 @@
 import { BoundedMap } from "../../lib/bounded-map.js";
 import type { StructType } from "../column-type.js";
 import { stringReader } from "../strings/utf8-decode.js";
+import { readTime } from "../time-words.js";
 import { partsOfChildren, type UsedParts } from "../used-parts.js";
 import { isSet, timeAt } from "./column-buffers.js";
 import type { ColumnLocation } from "./column-location.js";
@@ -111,6 +112,10 @@ class ReaderWriter {
       }
       case "date":
         return `new Date(timeAt(${this.#input(parts.array(Int32Array, location.buffer + 1, count * 2))}, i))`;
+      case "time": {
+        const words = parts.array(Int32Array, location.buffer + 1, count * 2);
+        return `${this.#input((index: number) => readTime(words, index, type.form))}(i)`;
+      }
       case "list":
         // Slicing numeric lists in bulk is just as fast, and holes are rare.
         if (type.item.kind === "int32" || type.item.kind === "float64" || type.item.nulls === "missing")

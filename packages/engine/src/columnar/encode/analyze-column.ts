@@ -14,6 +14,7 @@ import { isBareArray, someHaveHiddenProperties } from "../../lib/values/own-prop
 import { isPlainObject } from "../../lib/values/plain-object.js";
 import { isSparseArray } from "../../lib/values/sparse-arrays.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
+import { timeClassOf } from "../../lib/values/time-classes.js";
 import { type NullKind, STRUCT_FIELDS_MAX, type StructField, TUPLE_WIDTH_MAX, TYPE_DEPTH_MAX } from "../column-type.js";
 import type { ClassRegistry } from "../types.js";
 import { openClassIdOf } from "../values/row-classes.js";
@@ -30,6 +31,7 @@ import {
   planNullableNumbers,
   planNumbers,
   planStrings,
+  planTimes,
   planTyped,
 } from "./plan-values.js";
 import { type Column, gatherOptional, MISSING, structGather, tupleGather } from "./transpose-rows.js";
@@ -156,7 +158,10 @@ class Analyzer {
     const first = values.find((value) => typeof value === "object" && value !== null) as object;
     const prototype = Object.getPrototypeOf(first) as object | null;
     if (prototype === null) return undefined;
-    if (first instanceof Date) return planDates(values, count, nulls, nullCount);
+    if (first instanceof Date)
+      return planDates(values, count, nulls, nullCount) ?? planTimes(values, count, nulls, nullCount, "Date");
+    const timeClass = prototype === Object.prototype || Array.isArray(first) ? undefined : timeClassOf(first);
+    if (timeClass !== undefined) return planTimes(values, count, nulls, nullCount, timeClass);
     if (ArrayBuffer.isView(first)) this.#classes.onView?.(first);
     const vector = VECTORS.get(prototype);
     if (vector !== undefined) return planVectors(values, count, nulls, nullCount, prototype, vector);

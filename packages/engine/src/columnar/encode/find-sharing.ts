@@ -39,6 +39,7 @@ function holdsObjects(plan: ColumnPlan): boolean {
     case "vector":
     case "bytes":
     case "date":
+    case "time":
       return true;
     case "any":
       return plan.hasObjects;

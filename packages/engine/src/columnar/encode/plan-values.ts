@@ -1,9 +1,11 @@
-/** Columns of primitives and Dates. */
+/** Columns of primitives and times. */
 
 import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
 import { someHaveHiddenProperties } from "../../lib/values/own-properties.js";
+import { isBareTime, type TimeClass } from "../../lib/values/time-classes.js";
 import type { NullKind } from "../column-type.js";
 import { encodeStrings } from "../strings/utf8-encode.js";
+import { writeTime } from "../time-words.js";
 import { type ColumnPlan, countNulls, plan, planAny } from "./column-plan.js";
 
 /** Returns undefined unless all values are numbers. */
@@ -121,4 +123,22 @@ export function planDates(
   }
   if (someHaveHiddenProperties(values, count)) return undefined;
   return plan({ kind: "date", nulls }, values, count, { data: words, nullCount });
+}
+
+/** Returns undefined unless all values are of the class `form`, and in the range of its column. */
+export function planTimes(
+  values: readonly unknown[],
+  count: number,
+  nulls: NullKind,
+  nullCount: number,
+  form: TimeClass,
+): ColumnPlan | undefined {
+  const words = new Int32Array(count * 2);
+  for (let i = 0; i < count; i++) {
+    const value = values[i];
+    if (typeof value !== "object" || value === null) continue;
+    if (!isBareTime(value, form) || !writeTime(words, i, value, form)) return undefined;
+  }
+  if (someHaveHiddenProperties(values, count)) return undefined;
+  return plan({ kind: "time", form, nulls }, values, count, { data: words, nullCount });
 }

@@ -27,6 +27,7 @@ export const ARROW = {
   Binary: 4,
   Utf8: 5,
   Bool: 6,
+  Date: 8,
   Timestamp: 10,
   List: 12,
   Struct: 13,
@@ -39,6 +40,7 @@ export const KEY_VALUE = { key: 0, value: 1 } as const;
 const SINGLE = 1;
 const DOUBLE = 2;
 const MILLISECOND = 1;
+const NANOSECOND = 3;
 const DENSE = 1;
 
 /** Bit width, signedness and floating-point flag for each typed array element type. */
@@ -222,6 +224,12 @@ function arrowShape(writer: SchemaWriter, type: ColumnType): ArrowShape {
           { slot: 1, write: () => writer.string("UTC") },
         ],
       };
+    case "time": {
+      const js = type.form;
+      if (js === "PlainDate") return { arrow: ARROW.Date, parameters: [{ slot: 0, size: 2, value: MILLISECOND }], js };
+      const zone = js === "PlainDateTime" ? [] : [{ slot: 1, write: () => writer.string("UTC") }];
+      return { arrow: ARROW.Timestamp, parameters: [{ slot: 0, size: 2, value: NANOSECOND }, ...zone], js };
+    }
     case "utf8":
       return { arrow: ARROW.Utf8, dictionary: writer.nextDictionary() };
     case "any":

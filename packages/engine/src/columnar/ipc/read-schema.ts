@@ -1,5 +1,6 @@
 /** Decodes a block's schema message into column types. Throws BLOCK_CORRUPT for an invalid or non-Volley schema. */
 
+import { TIME_CLASSES } from "../../lib/values/time-classes.js";
 import type { BytesForm, ColumnType, NullKind, StructField, StructType, VectorElement } from "../column-type.js";
 import { MESSAGE_SCHEMA } from "./arrow-message.js";
 import { ARROW, type BlockSchema, ELEMENTS, FIELD, KEY_VALUE, SCHEMA } from "./arrow-schema.js";
@@ -108,8 +109,11 @@ class SchemaParser {
         return { kind: reader.int32(parameters, 0, 0) === 32 ? "int32" : "bigint", nulls };
       case ARROW.FloatingPoint:
         return { kind: "float64", nulls };
-      case ARROW.Timestamp:
-        return { kind: "date", nulls };
+      case ARROW.Date:
+      case ARROW.Timestamp: {
+        const form = TIME_CLASSES.find((name) => name === js);
+        return form === undefined ? { kind: "date", nulls } : { kind: "time", form, nulls };
+      }
       case ARROW.Utf8:
         this.#indexBytes.push(this.#dictionary(reader.reference(field, FIELD.dictionary)));
         return { kind: "utf8", nulls };

@@ -46,6 +46,7 @@ function partsOf(type: ColumnType, parent = ROWS, parts: Part[] = []): Part[] {
     case "float64":
     case "bigint":
     case "date":
+    case "time":
       add("values", parent, 8);
       break;
     case "utf8":

@@ -59,6 +59,7 @@ function bodyGather(pieces: readonly ColumnPiece[], type: ColumnType, order: Gat
       return numbersGather(onlyNumbers(pieces, type) ?? joinNumbers(pieces, Float64Array), Float64Array);
     case "bigint":
     case "date":
+    case "time":
       return wordsGather(pieces);
     case "bool":
       return bitsGather(pieces);
@@ -127,6 +128,20 @@ export function joinTimes(pieces: readonly ColumnPiece[]): Float64Array {
   const all = new Float64Array(rowsOf(pieces));
   eachPiece(pieces, ({ parts, location, count }, start) => all.set(parts.timesOf(location, count), start));
   return all;
+}
+
+/** Concatenates the high and the low words of columns of kind `time`, each as an int32 that has the order of the times. */
+export function joinTimeWords(pieces: readonly ColumnPiece[]): [high: Int32Array, low: Int32Array] {
+  const high = new Int32Array(rowsOf(pieces));
+  const low = new Int32Array(high.length);
+  eachPiece(pieces, ({ parts, location, count }, start) => {
+    const words = parts.array(Int32Array, location.buffer + 1, count * 2);
+    for (let i = 0; i < count; i++) {
+      low[start + i] = words[i * 2]! ^ 0x80000000;
+      high[start + i] = words[i * 2 + 1]!;
+    }
+  });
+  return [high, low];
 }
 
 function numbersGather(all: Numbers, ArrayClass: new (length: number) => Numbers): ColumnGather {

@@ -11,7 +11,7 @@ import { types } from "node:util";
 import { VolleyError } from "../../lib/errors.js";
 import type { CapturedObjects } from "../../lib/values/captured-objects.js";
 import { enumNameOf, shareEnumMember } from "../../lib/values/enum-members.js";
-import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
+import { copyOfDate, isDatePrototype } from "../../lib/values/exact-dates.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isReference } from "../../lib/values/plain-object.js";
 import { RecordTest } from "../../lib/values/record-test.js";
@@ -165,7 +165,7 @@ export class RowCopier {
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (TYPED_PROTOTYPES.has(prototype) && extraKeys(value as Uint8Array).length === 0)
       return (value as Uint8Array).slice();
-    if (prototype === DATE_PROTOTYPE && isBare(value)) return new Date((value as Date).getTime());
+    if (isDatePrototype(prototype) && isBare(value)) return copyOfDate(value as Date);
     if (prototype === Map.prototype && isBare(value)) return this.#toFinish(new Map(value as Map<unknown, unknown>));
     if (prototype === Set.prototype && isBare(value)) return this.#toFinish(new Set(value as Set<unknown>));
     if (Array.isArray(value)) return this.#startDecoded(value);

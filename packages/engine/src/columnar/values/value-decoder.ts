@@ -6,6 +6,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { enumClassOf, filledFields, shareEnumMember } from "../../lib/values/enum-members.js";
+import { exactDate } from "../../lib/values/exact-dates.js";
 import { ownValue } from "../../lib/values/own-value.js";
 import { rowsEqual } from "../../lib/values/rows-equal.js";
 import { TEMPORAL_TYPES, temporalFrom } from "../../lib/values/temporal.js";
@@ -318,6 +319,8 @@ export class ValueDecoder {
         return this.#doubles(this.#source.count(8));
       case TAG.DATE:
         return new Date(this.#source.double());
+      case TAG.EXACT_DATE:
+        return exactDate(this.#source.double(), this.#source.varint());
       case TAG.VIEW:
         return this.#arrayView();
       case TAG.ARRAY_BUFFER:

@@ -7,6 +7,7 @@ import { VolleyError } from "../../lib/errors.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
 import { INT32_MAX } from "../../lib/math/int32.js";
 import { enumNameOf } from "../../lib/values/enum-members.js";
+import { isDatePrototype, nanosecondsOf } from "../../lib/values/exact-dates.js";
 import { DATE_PROTOTYPE, isFakeDate } from "../../lib/values/fake-dates.js";
 import {
   extraKeys,
@@ -339,9 +340,11 @@ export class ValueEncoder {
 
   #date(value: Date, prototype: object): void {
     if (isFakeDate(value)) this.#extra(value, DATE_PROTOTYPE, DATE_PROTOTYPE, Object.keys(value));
-    else this.#extra(value, prototype, DATE_PROTOTYPE);
-    this.sink.byte(TAG.DATE);
+    else this.#extra(value, prototype, isDatePrototype(prototype) ? prototype : DATE_PROTOTYPE);
+    const nanoseconds = nanosecondsOf(value);
+    this.sink.byte(nanoseconds === 0 ? TAG.DATE : TAG.EXACT_DATE);
     this.sink.double(Date.prototype.getTime.call(value));
+    if (nanoseconds !== 0) this.sink.varint(nanoseconds);
   }
 
   #view(value: ArrayBufferView, prototype: object): void {

@@ -71,6 +71,8 @@ export const TAG = {
   TEMPORAL: 31,
   /** The name of a static property of the class, then the instance that it holds. */
   ENUM_MEMBER: 32,
+  /** As DATE, then a varint of the nanoseconds after its millisecond. */
+  EXACT_DATE: 33,
 } as const;
 
 /** The prototype of an EXTRA: the base value's default, null, or a class encoded as `firstClass` + its id. */

@@ -21,7 +21,7 @@ function copyOf(code: string, use: Use, conditions: string[]): string {
   if (use.kind === "tested") return `(typeof ${code} === "object" && ${code} !== null ? true : ${code})`;
   const isPrimitive = `typeof ${code} !== "object" || ${code} === null`;
   if (use.kind === "escapes" || use.kind === "vector") {
-    conditions.push(`(${isPrimitive} || Object.getPrototypeOf(${code}) === Date.prototype)`);
+    conditions.push(`(${isPrimitive} || Object.getPrototypeOf(${code})?.constructor === Date)`);
     return code;
   }
   const own = [`Object.getPrototypeOf(${code}) === ${use.kind === "array" ? "Array" : "Object"}.prototype`];

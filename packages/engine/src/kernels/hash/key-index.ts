@@ -11,7 +11,16 @@ import type { DictionaryColumn, StringColumn } from "../../columnar/types.js";
 import { hashDouble, hashKey, hashTime } from "../../lib/keys/hash.js";
 import { smallBigint } from "../../lib/math/small-bigint.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
-import { isDate } from "../../lib/values/plain-object.js";
+import { nanosecondsOf } from "../../lib/values/exact-dates.js";
+import { isDate, isObject } from "../../lib/values/plain-object.js";
+import {
+  dateOfNanoseconds,
+  dateOfTime,
+  isBareTime,
+  type TimeClass,
+  timeClassOf,
+  timeOfDate,
+} from "../../lib/values/time-classes.js";
 import { Float64Table } from "./float64-table.js";
 import { Int32Table } from "./int32-table.js";
 import type { KeyBytes } from "./key-bytes.js";
@@ -28,6 +37,8 @@ const DATES = 5;
 /** All keys are small bigints, stored as numbers. */
 const BIGINTS = 6;
 const MIXED = 7;
+/** All keys are times of one class, stored as the result of `numberOfTime`. */
+const TIMES = 8;
 
 /**
  * Leaves headroom below the 4 GiB typed array limit, because a table is only rechecked after growing by some fraction.
@@ -48,6 +59,7 @@ export class KeyIndex {
   #strings = new StringTable();
   #tuples: TupleTable | undefined;
   #mixed: ValueTable | undefined;
+  #timeClass: TimeClass = "Date";
   #groupIds = new Int32Array(0);
   /** The nesting depth of these keys within composite keys. */
   readonly #depth: number;
@@ -63,6 +75,7 @@ export class KeyIndex {
         return this.#ints.size;
       case DOUBLES:
       case DATES:
+      case TIMES:
       case BIGINTS:
         return this.#doubles.size;
       case STRINGS:
@@ -87,6 +100,9 @@ export class KeyIndex {
     } else if (this.#mode === DATES && isOwnDate(key)) return this.#doubles.groupIdOf(key.getTime());
     else if (this.#mode === BIGINTS && typeof key === "bigint") {
       const number = smallBigint(key);
+      if (number === number) return this.#doubles.groupIdOf(number);
+    } else if (this.#mode === TIMES && isObject(key) && isBareTime(key, this.#timeClass)) {
+      const number = numberOfTime(key, this.#timeClass);
       if (number === number) return this.#doubles.groupIdOf(number);
     }
     if (this.#mode !== MIXED) this.#switchMode(key);
@@ -227,7 +243,13 @@ export class KeyIndex {
       const groupId = (this.#tuples as TupleTable).groupIdOf(key, false);
       if (groupId !== NOT_HELD) return groupId;
     }
-    if (this.#mode === DATES && isDate(key as object)) return this.#doubles.find((key as Date).getTime());
+    if (this.#mode === DATES && isDate(key as object))
+      return nanosecondsOf(key as Date) === 0 ? this.#doubles.find((key as Date).getTime()) : -1;
+    if (this.#mode === TIMES && isObject(key)) {
+      const isOfClass = this.#timeClass === "Date" ? isDate(key) : timeClassOf(key) === this.#timeClass;
+      // The table has no NaN.
+      if (isOfClass) return this.#doubles.find(numberOfTime(key, this.#timeClass));
+    }
     if (this.#mode === BIGINTS && typeof key === "bigint") {
       const number = smallBigint(key);
       return number === number ? this.#doubles.find(number) : -1;
@@ -246,6 +268,8 @@ export class KeyIndex {
         return this.#doubles.keyAt(groupId);
       case DATES:
         return new Date(this.#doubles.keyAt(groupId));
+      case TIMES:
+        return timeOfNumber(this.#doubles.keyAt(groupId), this.#timeClass);
       case BIGINTS:
         return BigInt(this.#doubles.keyAt(groupId));
       case STRINGS:
@@ -262,6 +286,7 @@ export class KeyIndex {
     if (this.#mode === TUPLES) return (this.#tuples as TupleTable).hashes();
     if (this.#mode === MIXED) return (this.#mixed as ValueTable).hashes();
     if (this.#mode === DATES) return Uint32Array.from(this.#doubles.keys(), hashTime);
+    if (this.#mode === TIMES) return Uint32Array.from(this.#doubles.keys(), (_, at) => hashKey(this.keyAt(at)));
     if (this.#mode === BIGINTS) return Uint32Array.from(this.#doubles.keys(), (key) => hashKey(BigInt(key)));
     const { strings, numbers } = this;
     const hashes = new Uint32Array(this.size);
@@ -273,9 +298,11 @@ export class KeyIndex {
   /** Switches to a mode that can also hold `key`. `groupIdOf` then inserts it. */
   #switchMode(key: unknown): void {
     const isNumber = typeof key === "number";
+    const timeClass = this.#mode === EMPTY && isObject(key) ? timeClassOf(key) : undefined;
     if (this.#mode === EMPTY && typeof key === "string") this.#mode = STRINGS;
     else if (this.#mode === EMPTY && isNumber) this.#mode = (key | 0) === key ? INTS : DOUBLES;
     else if (this.#mode === EMPTY && isOwnDate(key)) this.#mode = DATES;
+    else if (timeClass !== undefined) [this.#mode, this.#timeClass] = [TIMES, timeClass];
     else if (this.#mode === EMPTY && typeof key === "bigint" && !Number.isNaN(smallBigint(key))) this.#mode = BIGINTS;
     else if (this.#depth > TUPLE_DEPTH_MAX) this.#switchToMixed();
     else if (this.#mode === EMPTY && isTuple(key)) this.#switchToTuples(key.length, undefined);
@@ -313,5 +340,24 @@ export class KeyIndex {
 
 /** Whether `key` is a plain Date that can be rebuilt from its timestamp. */
 function isOwnDate(key: unknown): key is Date {
-  return key instanceof Date && key.constructor === Date && Reflect.ownKeys(key).length === 0;
+  return (
+    key instanceof Date && key.constructor === Date && Reflect.ownKeys(key).length === 0 && nanosecondsOf(key) === 0
+  );
+}
+
+/** Returns the milliseconds of a PlainDate and the microseconds of another time, or NaN if they do not identify it. */
+function numberOfTime(key: object, timeClass: TimeClass): number {
+  if (((key as Temporal.PlainDate).calendarId ?? "iso8601") !== "iso8601") return Number.NaN;
+  const date = dateOfTime(key, timeClass);
+  if (timeClass === "PlainDate") return date.getTime();
+  const nanoseconds = nanosecondsOf(date);
+  const microseconds = date.getTime() * 1000 + nanoseconds / 1000;
+  return nanoseconds % 1000 === 0 && Math.abs(microseconds) < 9e15 ? microseconds : Number.NaN;
+}
+
+function timeOfNumber(number: number, timeClass: TimeClass): object {
+  return timeOfDate(
+    timeClass === "PlainDate" ? new Date(number) : dateOfNanoseconds(BigInt(number) * 1000n),
+    timeClass,
+  );
 }

@@ -10,7 +10,14 @@ import { type BuiltColumns, InMemorySource, type LazyColumn } from "../../column
 import { ColumnDecoder } from "../../columnar/decode/decode-column.js";
 import type { ColumnGather, ColumnPiece } from "../../columnar/take/column-pieces.js";
 import { joinBytes } from "../../columnar/take/gather-bytes.js";
-import { canGather, columnGather, joinBooleans, joinNumbers, joinTimes } from "../../columnar/take/gather-columns.js";
+import {
+  canGather,
+  columnGather,
+  joinBooleans,
+  joinNumbers,
+  joinTimes,
+  joinTimeWords,
+} from "../../columnar/take/gather-columns.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { type SortColumn, sortColumns } from "./sort-indices.js";
 import { toSortableStrings } from "./sort-strings.js";
@@ -177,6 +184,8 @@ function sortableColumns(pieces: readonly ColumnPiece[], type: ColumnType): Sort
       return [joinNumbers(pieces, Float64Array)];
     case "date":
       return [joinTimes(pieces)];
+    case "time":
+      return joinTimeWords(pieces);
     case "bool":
       return [joinBooleans(pieces)];
     case "utf8": {

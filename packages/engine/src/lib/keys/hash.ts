@@ -60,7 +60,7 @@ export function hashDouble(value: number): number {
   return finalize(mixWord(mixWord(SEED_DOUBLE, scratchWords[LOW_WORD]!), scratchWords[HIGH_WORD]!)) >>> 0;
 }
 
-/** Hash of a Date with this timestamp. */
+/** Hash of a Date with this timestamp. Digits below a millisecond do not count. */
 export function hashTime(time: number): number {
   return finalize(mixWord(SEED_DATE, hashDouble(time))) >>> 0;
 }

@@ -1,8 +1,10 @@
 /** Equality of keys by value. */
 
+import { nanosecondsOf } from "../values/exact-dates.js";
+import { isDate } from "../values/plain-object.js";
 import { indicesOf, isSparseArray } from "../values/sparse-arrays.js";
 import { temporalKey } from "../values/temporal.js";
-import { compositeKind, hashedKind } from "./key-kind.js";
+import { type CompositeKind, compositeKind, hashedKind } from "./key-kind.js";
 import { compareBytes } from "./ordering.js";
 
 /**
@@ -18,7 +20,12 @@ export function hashedKeysEqual(a: unknown, b: unknown): boolean {
   return equalAt(a, b, 0, hashedKind);
 }
 
-type KindOf = typeof compositeKind;
+/** Like `keysEqual`, but ignores the digits of Dates below a millisecond, which Volley 0.1 dropped from the keys that it stored. */
+export function roundedKeysEqual(a: unknown, b: unknown): boolean {
+  return equalAt(a, b, 0, (value, depth) => (isDate(value) ? "millisecond" : compositeKind(value, depth)));
+}
+
+type KindOf = (value: object, depth: number) => CompositeKind | "millisecond";
 
 function equalAt(a: unknown, b: unknown, depth: number, kindOf: KindOf): boolean {
   if (a === b && (typeof a !== "object" || a === null)) return true;
@@ -26,7 +33,8 @@ function equalAt(a: unknown, b: unknown, depth: number, kindOf: KindOf): boolean
   const kind = kindOf(a, depth);
   if (kind !== kindOf(b, depth)) return false;
   if (kind === "array") return arraysEqual(a as readonly unknown[], b as readonly unknown[], depth + 1, kindOf);
-  if (kind === "date") return Object.is((a as Date).getTime(), (b as Date).getTime());
+  if (kind === "date" && nanosecondsOf(a as Date) !== nanosecondsOf(b as Date)) return false;
+  if (kind === "date" || kind === "millisecond") return Object.is((a as Date).getTime(), (b as Date).getTime());
   if (kind === "temporal") return temporalKey(a) === temporalKey(b);
   if (kind === "bytes") return compareBytes(a as Uint8Array, b as Uint8Array) === 0;
   return objectsEqual(

@@ -8,6 +8,7 @@
  * Temporal, bytes, array, object, undefined. An array hole sorts before undefined.
  */
 
+import { nanosecondsOf } from "../values/exact-dates.js";
 import { indicesOf, isSparseArray } from "../values/sparse-arrays.js";
 import { compareTemporals } from "../values/temporal.js";
 import { compositeKind, unsupportedKey } from "./key-kind.js";
@@ -80,7 +81,10 @@ function compareAt(a: unknown, b: unknown, depth: number): number {
     case RANK_NUMBER:
       return compareNumerics(a as number | bigint, b as number | bigint);
     case RANK_DATE:
-      return compareNumbers((a as Date).getTime(), (b as Date).getTime());
+      return (
+        compareNumbers((a as Date).getTime(), (b as Date).getTime()) ||
+        nanosecondsOf(a as Date) - nanosecondsOf(b as Date)
+      );
     case RANK_TEMPORAL:
       return compareTemporals(a as object, b as object);
     case RANK_BYTES:

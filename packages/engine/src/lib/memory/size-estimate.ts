@@ -4,6 +4,7 @@
  */
 
 import { isSparseArray } from "../values/sparse-arrays.js";
+import { temporalTypeOf } from "../values/temporal.js";
 
 const ITEMS_MAX = 24;
 const DEPTH_MAX = 5;
@@ -40,6 +41,8 @@ function objectSize(value: object, depth: number): number {
       (items.length === 0 ? 0 : (sampled(items, items.length, depth) * value.size) / items.length)
     );
   }
+  // A Temporal value has most of its memory outside the heap.
+  if (value.constructor !== Object && temporalTypeOf(value) !== undefined) return 200;
   // Most objects have few fields, which are measured without allocating an array of them.
   let bytes = 32;
   let count = 0;

@@ -1,5 +1,7 @@
 /** Parses ISO 8601 dates. `Date.parse` would use the local zone, accept February 30, and guess at other formats. */
 
+import { exactDate } from "../values/exact-dates.js";
+
 /** It only validates. Reading the digits by position is several times faster than capturing them. */
 export const ISO_DATE =
   /^(?:\d{4}|[+-]\d{6})-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::?\d\d)?)?)?$/;
@@ -10,7 +12,7 @@ const DAY_MS = 86_400_000;
 const CYCLE_YEARS = 400;
 const CYCLE_MS = 146_097 * DAY_MS;
 
-/** Returns undefined if the text is not a valid date. A time without a zone is UTC. */
+/** Returns undefined if the text is not a valid date. A time without a zone is UTC. The Date keeps nanoseconds. */
 export function parseIsoDate(text: string): Date | undefined {
   if (!ISO_DATE.test(text)) return undefined;
   const hasSign = text[0] === "+" || text[0] === "-";
@@ -23,7 +25,11 @@ export function parseIsoDate(text: string): Date | undefined {
   const midnight =
     year < 100 ? Date.UTC(year + CYCLE_YEARS, month - 1, day) - CYCLE_MS : Date.UTC(year, month - 1, day);
   const date = new Date(midnight + (text.length > monthAt + 5 ? timeOfDay(text, monthAt + 6) : 0));
-  return Number.isNaN(date.getTime()) ? undefined : date;
+  if (Number.isNaN(date.getTime())) return undefined;
+  // The fourth digit of a fraction follows "MM-DDThh:mm:ss.123".
+  const digits =
+    text.length > monthAt + 18 && text[monthAt + 18] !== "Z" ? /\.\d{3}(\d{1,6})/.exec(text)?.[1] : undefined;
+  return digits === undefined ? date : exactDate(date.getTime(), Number(digits.padEnd(6, "0")));
 }
 
 /** Returns the milliseconds since midnight UTC, or NaN if a part is out of range. */

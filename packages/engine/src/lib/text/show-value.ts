@@ -1,5 +1,6 @@
 /** Formats values for error messages, on one line and in JavaScript notation. */
 
+import { exactIsoText } from "../values/exact-dates.js";
 import { isDate, isPlainObject } from "../values/plain-object.js";
 import { temporalTypeOf } from "../values/temporal.js";
 import { HIDDEN, hideCredentials, isCredential } from "./credentials.js";
@@ -64,7 +65,7 @@ function describe(value: unknown, depth: number, style: Style): string {
 }
 
 function describeObject(value: object, depth: number, style: Style): string {
-  if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : value.toISOString();
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? "Invalid Date" : exactIsoText(value);
   const temporalType = temporalTypeOf(value);
   if (temporalType !== undefined) return `Temporal.${temporalType} ${value}`;
   if (JSON.isRawJSON(value)) return `JSON.rawJSON(${JSON.stringify(JSON.stringify(value))})`;

@@ -1,7 +1,8 @@
-/** The one comparison of rows. Node's `isDeepStrictEqual` takes any two Temporal values of one class for equal. */
+/** The one comparison of rows. Node's `isDeepStrictEqual` takes any two Temporal values of one class for equal, and sees only the milliseconds of Dates. */
 
 // biome-ignore lint/correctness/noNodejsModules: it is a pure comparison that knows all other built-in values
 import { isDeepStrictEqual } from "node:util";
+import { exactIsoText, nanosecondsOf } from "./exact-dates.js";
 import { isObject } from "./plain-object.js";
 import { type TemporalType, temporalText } from "./temporal.js";
 
@@ -15,8 +16,7 @@ const ERROR_PARTS = ["cause", "errors", "error", "suppressed"];
 export function rowsEqual(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true;
   if (!isDeepStrictEqual(a, b)) return false;
-  const revealed = withHiddenParts(a);
-  return revealed === undefined || isDeepStrictEqual(revealed, withHiddenParts(b));
+  return isDeepStrictEqual(withHiddenParts(a), withHiddenParts(b));
 }
 
 /** Returns a copy in which Node sees the parts that it otherwise overlooks, or undefined if the value has none. */
@@ -37,6 +37,7 @@ function withHiddenParts(root: unknown): unknown {
     if (object instanceof Map) copy["members"] = new Set(Array.from(object, (entry) => entry.map(copyOf)));
     else if (object instanceof Set) copy["members"] = new Set(Array.from(object, copyOf));
     else if (tag.startsWith("Temporal.")) copy["text"] = temporalText(object, tag.split(".")[1] as TemporalType);
+    else if (object instanceof Date && nanosecondsOf(object) !== 0) copy["text"] = exactIsoText(object);
     else if (tag !== "Object" && tag !== "Array") copy["builtin"] = object;
     hasHiddenParts ||= "text" in copy || object instanceof SuppressedError;
   }

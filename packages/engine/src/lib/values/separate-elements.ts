@@ -1,5 +1,6 @@
 import { membersOf } from "./captured-objects.js";
-import { DATE_PROTOTYPE, isFakeDate } from "./fake-dates.js";
+import { isDatePrototype } from "./exact-dates.js";
+import { isFakeDate } from "./fake-dates.js";
 import { isPlainObject, isReference } from "./plain-object.js";
 
 /** Searching this many values takes about a tenth of a second. */
@@ -47,5 +48,6 @@ function overlap(views: ArrayBufferView[]): boolean {
 /** An instance of another class may have members that cannot be seen. */
 function isData(value: object): boolean {
   if (Array.isArray(value) || isPlainObject(value) || ArrayBuffer.isView(value)) return true;
-  return isFakeDate(value) || [DATE_PROTOTYPE, Map.prototype, Set.prototype].includes(Object.getPrototypeOf(value));
+  const prototype = Object.getPrototypeOf(value) as object;
+  return isFakeDate(value) || isDatePrototype(prototype) || prototype === Map.prototype || prototype === Set.prototype;
 }

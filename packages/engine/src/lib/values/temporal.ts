@@ -33,7 +33,12 @@ function classOf(type: TemporalType): TemporalClass {
 /** Returns the name of a value's class in `Temporal`, or undefined for any other object and for instances of subclasses. */
 export function temporalTypeOf(value: object): TemporalType | undefined {
   const prototype: unknown = Object.getPrototypeOf(value);
-  return TEMPORAL_TYPES.find((type) => Temporal[type].prototype === prototype);
+  // A lookup by a variable name is slow, and these two are the common ones.
+  const classes = Temporal;
+  if (prototype === classes.Instant.prototype) return "Instant";
+  return prototype === classes.PlainDate.prototype
+    ? "PlainDate"
+    : TEMPORAL_TYPES.find((type) => classes[type].prototype === prototype);
 }
 
 /** Returns a text that is the same for equal values of one type, and from which `temporalFrom` restores the value. */
@@ -65,6 +70,10 @@ export function compareTemporals(a: object, b: object): number {
   const type = temporalTypeOf(a) as TemporalType;
   const otherType = temporalTypeOf(b) as TemporalType;
   if (type !== otherType) return TEMPORAL_TYPES.indexOf(type) - TEMPORAL_TYPES.indexOf(otherType);
+  // Reading this getter is several times as fast as `compare`, and nearly always decides.
+  const difference =
+    type === "Instant" ? (a as Temporal.Instant).epochMilliseconds - (b as Temporal.Instant).epochMilliseconds : 0;
+  if (difference !== 0) return Math.sign(difference);
   const order = classOf(type).compare?.(a, b, type === "Duration" ? DURATION_OPTIONS : undefined) ?? 0;
   if (order !== 0) return order;
   const text = temporalText(a, type);

@@ -36,13 +36,15 @@ export interface HashRange {
 
 /**
  * `reducedBy` is the kind of the operator, if it has stored only the part of the result that it uses. `repeated` lists
- * the fields that the result has in common with the row that it was made for.
+ * the fields that the result has in common with the row that it was made for. A key that is an object and lacks
+ * `isExact` is from Volley 0.1, which dropped the digits of Dates below a millisecond.
  */
 export type StoredResult = readonly [
   key: unknown,
   value: unknown,
   reducedBy?: string | undefined,
   repeated?: readonly FieldHash[],
+  isExact?: true,
 ];
 
 /** A task's access to the memoized results of one range of key hashes. */

@@ -7,7 +7,7 @@
 import { decodeValue, encodeValue, NO_CLASSES } from "../../columnar/values/value-codec.js";
 import { VolleyError } from "../../lib/errors.js";
 import { hashKey } from "../../lib/keys/hash.js";
-import { keysEqual } from "../../lib/keys/keys-equal.js";
+import { keysEqual, roundedKeysEqual } from "../../lib/keys/keys-equal.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { showValue } from "../../lib/text/show-value.js";
 import { checkedIterable } from "../rows/checked-iterable.js";
@@ -85,17 +85,19 @@ export async function* callMemoized(
       const entries = window.map((row) => entryFor(row, hashToEntry, () => keys++));
       const range = { from: entries[0]!.hash, until: entries.at(-1)!.hash + 1 };
       last = hashToEntry.get(range.until - 1);
-      store.find(range, hashToEntry, (hash, [key, value, reducedBy, repeated]) => {
-        const entry = findEntry(hashToEntry.get(hash), key);
-        if (entry?.state !== "missing") return;
-        if (reducedBy !== undefined && reducedBy !== settings.kind)
-          throw new VolleyError(
-            "INVALID_ARGUMENT",
-            `the results in ${memo.directory.path} were stored by ${reducedBy}Async, which keeps only the part of a result that it uses. Give this operator its own path for memoize`,
-          );
-        entry.state = "stored";
-        entry.value = value;
-        entry.repeated = repeated;
+      store.find(range, hashToEntry, (hash, [key, value, reducedBy, repeated, isExact]) => {
+        const isEqual = isExact === true ? keysEqual : roundedKeysEqual;
+        for (let entry = hashToEntry.get(hash); entry !== undefined; entry = entry.next) {
+          if (entry.state !== "missing" || !isEqual(entry.key, key)) continue;
+          if (reducedBy !== undefined && reducedBy !== settings.kind)
+            throw new VolleyError(
+              "INVALID_ARGUMENT",
+              `the results in ${memo.directory.path} were stored by ${reducedBy}Async, which keeps only the part of a result that it uses. Give this operator its own path for memoize`,
+            );
+          entry.state = "stored";
+          entry.value = value;
+          entry.repeated = repeated;
+        }
       });
       await callMissing(entries, caller, settings, store);
       store.flush();
@@ -168,7 +170,8 @@ async function callMissing(entries: readonly Entry[], caller: Caller, settings: 
         const results = kind === "flatMap" ? [...checkedIterable(entry.value)] : [entry.value];
         entry.repeated = fields && repeatedFields(fields, results);
         const { hash, key, value, repeated = [] } = entry;
-        if (repeated.length > 0) store.add(hash, [key, value, reducedBy, repeated]);
+        if (typeof key === "object") store.add(hash, [key, value, reducedBy, repeated, true]);
+        else if (repeated.length > 0) store.add(hash, [key, value, reducedBy, repeated]);
         else store.add(hash, reducedBy === undefined ? [key, value] : [key, value, reducedBy]);
       } catch (error) {
         throw new RowFailure(entry.row, error);

@@ -5,7 +5,7 @@ import { encodeRows } from "../../columnar/block-writer.js";
 import type { ClassRegistry } from "../../columnar/types.js";
 import { isLeaf } from "../../columnar/values/encoded-kinds.js";
 import { RowCopier } from "../../columnar/values/row-copier.js";
-import { DATE_PROTOTYPE } from "../../lib/values/fake-dates.js";
+import { isDatePrototype } from "../../lib/values/exact-dates.js";
 import { extraKeys, isBareArray } from "../../lib/values/own-properties.js";
 import { isSparseArray } from "../../lib/values/sparse-arrays.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
@@ -63,7 +63,7 @@ export function isSimple(value: unknown, seen: Set<object>): boolean {
     );
   if (prototype === Set.prototype)
     return hasNoProperties(value) && [...(value as Set<unknown>)].every((item) => isSimple(item, seen));
-  if (prototype === DATE_PROTOTYPE) return hasNoProperties(value);
+  if (isDatePrototype(prototype)) return hasNoProperties(value);
   if (prototype !== Object.prototype) return temporalTypeOf(value) !== undefined && hasNoProperties(value);
   return Object.values(Object.getOwnPropertyDescriptors(value)).every(
     (property) => property.enumerable === true && "value" in property && isSimple(property.value, seen),

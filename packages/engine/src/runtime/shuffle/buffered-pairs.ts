@@ -32,8 +32,10 @@ import { hasSharing } from "../../columnar/encode/find-sharing.js";
 import { pairType, sharedKeyName } from "../../columnar/shared-keys.js";
 import type { ColumnGather, ColumnPiece, GatherOrder } from "../../columnar/take/column-pieces.js";
 import { canGather, columnGather } from "../../columnar/take/gather-columns.js";
+import { writeTime } from "../../columnar/time-words.js";
 import type { BatchView, ClassRegistry } from "../../columnar/types.js";
 import { assert } from "../../lib/assert.js";
+import type { TimeClass } from "../../lib/values/time-classes.js";
 import { sortByPartition } from "./sort-by-partition.js";
 
 /** Limits on the buffered bytes and rows, high enough that each partition's batch amortizes its header. */
@@ -307,10 +309,10 @@ function pieceOf(batch: BatchView, [element]: ValuePath): ColumnPiece | undefine
   if (location === undefined || depthOf(location.type) >= TYPE_DEPTH_MAX) return undefined;
   for (const [{ type, node, buffer }, values] of decoder.decoded) {
     const isUnaffected = node < location.node || node >= location.nextNode || isImmutable(type);
-    if (
-      !isUnaffected &&
-      !(type.kind === "date" && areDatesUnchanged(values, decoder.parts.array(Int32Array, buffer + 1, count * 2)))
-    )
+    if (isUnaffected) continue;
+    if (type.kind !== "date" && type.kind !== "time") return undefined;
+    const words = decoder.parts.array(Int32Array, buffer + 1, count * 2);
+    if (!(type.kind === "time" ? areTimesUnchanged(values, words, type.form) : areDatesUnchanged(values, words)))
       return undefined;
   }
   return { parts: decoder.parts, location, count };
@@ -321,6 +323,17 @@ function areDatesUnchanged(dates: ArrayLike<unknown>, words: Int32Array): boolea
   for (let i = 0; i < dates.length; i++) {
     const date = dates[i] as Date | null | undefined;
     if (date !== null && date !== undefined && !Object.is(date.getTime(), timeAt(words, i))) return false;
+  }
+  return true;
+}
+
+function areTimesUnchanged(times: ArrayLike<unknown>, words: Int32Array, form: TimeClass): boolean {
+  const own = new Int32Array(2);
+  // Temporal values have no setters.
+  for (let i = 0; form === "Date" && i < times.length; i++) {
+    const date = times[i] as Date | null | undefined;
+    if (date === null || date === undefined) continue;
+    if (!writeTime(own, 0, date, form) || own[0] !== words[i * 2] || own[1] !== words[i * 2 + 1]) return false;
   }
   return true;
 }

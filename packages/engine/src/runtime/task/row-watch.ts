@@ -4,6 +4,7 @@ import { isClient } from "../../closure/clients.js";
 import { StateSnapshot } from "../../closure/state-snapshot.js";
 import { originOf } from "../../closure/value-origins.js";
 import { warnOnce } from "../../lib/task-warnings.js";
+import { nanosecondsOf } from "../../lib/values/exact-dates.js";
 import { isPlainObject, isReference } from "../../lib/values/plain-object.js";
 import { areSeparateData } from "../../lib/values/separate-elements.js";
 import { failTask } from "./fail-task.js";
@@ -112,7 +113,7 @@ class RowSnapshot {
 
 function membersOf(object: object): readonly unknown[] {
   if (Array.isArray(object)) return object;
-  return object instanceof Date ? [object.getTime()] : Object.values(object);
+  return object instanceof Date ? [object.getTime(), nanosecondsOf(object)] : Object.values(object);
 }
 
 function mayFill(value: unknown): boolean {

@@ -1,6 +1,7 @@
 /** Formats a row as a line of text for `saveAsTextFile` and `pipe`. docs/guide/files.md lists the conversions. */
 
 import { VolleyError } from "../../lib/errors.js";
+import { exactIsoText, nanosecondsOf } from "../../lib/values/exact-dates.js";
 import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
 import { temporalTypeOf } from "../../lib/values/temporal.js";
 
@@ -12,7 +13,7 @@ export function formatRow(row: unknown): string {
   if (typeof row === "string") return row;
   if (row === null || (typeof row !== "object" && typeof row !== "function" && typeof row !== "symbol"))
     return String(row);
-  if (typeof row === "object" && isDate(row)) return Number.isNaN(row.getTime()) ? String(row) : row.toISOString();
+  if (typeof row === "object" && isDate(row)) return Number.isNaN(row.getTime()) ? String(row) : exactIsoText(row);
   if (typeof row === "object" && temporalTypeOf(row) !== undefined) return String(row);
   try {
     const json: string | undefined = JSON.stringify(row, replacer);
@@ -34,6 +35,10 @@ export function formatRow(row: unknown): string {
 /** `JSON.stringify` has already applied the value's `toJSON` method, if it has one. */
 function replacer(this: object, key: string, value: unknown): unknown {
   switch (typeof value) {
+    case "string": {
+      const original: unknown = value.endsWith("Z") && Object.getOwnPropertyDescriptor(this, key)?.value;
+      return original instanceof Date && nanosecondsOf(original) !== 0 ? exactIsoText(original) : value;
+    }
     case "number":
       return Number.isFinite(value) ? value : String(value);
     case "bigint":

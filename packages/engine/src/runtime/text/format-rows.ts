@@ -1,4 +1,5 @@
 import { describeCell } from "../../lib/text/show-value.js";
+import { exactIsoText } from "../../lib/values/exact-dates.js";
 import { isDate, isPlainObject } from "../../lib/values/plain-object.js";
 import { formatTable } from "./format-table.js";
 
@@ -33,5 +34,5 @@ function isObject(value: unknown): value is object {
 
 function textOf(value: unknown, describe: Describe = describeCell): string {
   if (typeof value === "string" || typeof value === "bigint") return String(value);
-  return isObject(value) && isDate(value) && !Number.isNaN(value.getTime()) ? value.toISOString() : describe(value);
+  return isObject(value) && isDate(value) && !Number.isNaN(value.getTime()) ? exactIsoText(value) : describe(value);
 }

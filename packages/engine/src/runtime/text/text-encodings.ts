@@ -1,5 +1,7 @@
 /** The character encodings that `textFile` reads: those of `TextDecoder`, and ISO-8859-1. */
 
+import { TextDecoder as StandardDecoder } from "@exodus/bytes/encoding.js";
+
 /** `TextDecoder` treats these labels as windows-1252, whereas Java and Node's `Buffer` mean ISO-8859-1. */
 const LATIN1 = /^(latin-?1|l1|iso[-_]?8859[-_]?1|binary)$/;
 /** Spellings that `Buffer` accepts and `TextDecoder` does not. */
@@ -35,7 +37,8 @@ export function canonicalEncoding(label: string): string | undefined {
 /** Returns a function that decodes successive chunks, and flushes when it is called without one. With `fatal`, invalid bytes throw. */
 export function chunkDecoder(encoding: string, { fatal = false } = {}): (chunk?: Uint8Array) => string {
   if (encoding === "iso-8859-1") return (chunk) => (chunk === undefined ? "" : Buffer.from(chunk).toString("latin1"));
-  const decoder = new TextDecoder(encoding, { ignoreBOM: true, fatal });
+  // Node's own decoder lacks most of code page 949 and Hong Kong's part of Big5, and misreads them without an error.
+  const decoder = new (MULTIBYTE.has(encoding) ? StandardDecoder : TextDecoder)(encoding, { ignoreBOM: true, fatal });
   // Streaming also avoids a shortcut in some Node versions that decodes windows-1252 as ISO-8859-1.
   return (chunk) => (chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }));
 }

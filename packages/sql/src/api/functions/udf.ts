@@ -44,13 +44,24 @@ export function udf<const Args extends readonly string[], Returns extends string
   if (typeof passNulls !== "boolean") throw invalidArgument("udf", "true or false as passNulls", passNulls);
   if (!Array.isArray(args)) throw invalidArgument("udf", "an array of type names as args", args);
   requireNames([...args, returns], "udf");
-  const definition = new FunctionDefinition(f as (...values: unknown[]) => unknown, args, returns, passNulls, {
-    mayIgnoreDefault: types.passNulls === undefined && testsForNull(f),
-  });
+  const definition = new FunctionDefinition(
+    f as (...values: unknown[]) => unknown,
+    args.map(typeOfName),
+    typeOfName(returns),
+    passNulls,
+    {
+      mayIgnoreDefault: types.passNulls === undefined && testsForNull(f),
+    },
+  );
   const apply = (...operands: unknown[]) =>
     new Column({ kind: "udf", definition, operands: operands.map(expressionOf) });
   definitions.set(apply, definition);
   return apply as Udf<Args, Returns>;
+}
+
+/** As in `cast`, "timestamp" is an instant, which DuckDB calls TIMESTAMPTZ. */
+function typeOfName(name: string): string {
+  return name.replace(/^\s*timestamp(_ltz)?\s*$/i, "timestamptz").replace(/^\s*timestamp_ntz\s*$/i, "timestamp");
 }
 
 export function definitionOf(value: object): FunctionDefinition {

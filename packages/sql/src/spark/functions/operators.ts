@@ -126,7 +126,7 @@ function percentileValue(value: Operand): string {
 /** Converts a TIMESTAMP or text as Spark's cast does. The type of a Date is left to `instantParameters`. */
 function amongInstants({ sql, type, known: { isParameter, hasFixedOffset } }: Operand): string {
   if (hasFixedOffset) return sql;
-  return isParameter && type.id === "TIMESTAMP" ? sql : firstInstant(sql, type);
+  return isParameter && (type.id === "TIMESTAMP" || type.id === "TIMESTAMP_NS") ? sql : firstInstant(sql, type);
 }
 
 /** Returns a value whose times match those of `others` as in Spark, or that fails. */
