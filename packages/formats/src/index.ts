@@ -10,7 +10,7 @@ export { tableRows } from "./arrow/to-rows.js";
 /** @internal */
 export { avroDecoder, avroEncoder, signedInteger } from "./avro/avro.js";
 /** @internal */
-export { parseAvro } from "./avro/avro-schema.js";
+export { type AvroType, parseAvro } from "./avro/avro-schema.js";
 /** @internal */
 export { type CsvFindings, NO_FINDINGS, type NumberFormat, type ValueFormat } from "./base/csv-findings.js";
 /** @internal */
@@ -85,7 +85,7 @@ export {
 } from "./delta/refresh-record.js";
 /** @internal */
 export { restoreDelta, setDeltaProperties } from "./delta/repair.js";
-export { refuseRoundedDeltaRows } from "./delta/rounded-rows.js";
+export { refuseRoundedDeltaRows, refuseRoundedFiles } from "./delta/rounded-rows.js";
 /** @internal */
 export { SmallFiles } from "./delta/small-files.js";
 /** @internal */

@@ -15,7 +15,7 @@ export { TypeInference } from "./infer.js";
 export { toJsonText } from "./json-values.js";
 export { withTimeZone } from "./local-times.js";
 export { parseJson } from "./parse-json.js";
-export { type RoundedTarget, roundedColumnProblem, savedTimeReporter } from "./rounded-columns.js";
+export { type RoundedTarget, roundedColumnProblem, savedTimeReporter, withReportedTimes } from "./rounded-columns.js";
 export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
 export type { FieldChecks } from "./simple-checks.js";
 export { simpleChecks } from "./simple-checks.js";

@@ -1,18 +1,23 @@
 /** Reads times without a zone in the time zone of a reader or of a SQL session. */
 
 import { exactDate, nanosecondsOf } from "volley/internal";
-import type { ValueType } from "./type.js";
+import type { ScalarType, ValueType } from "./type.js";
 
 const MS_PER_DAY = 86_400_000;
 
 /** Returns a type whose Dates are parsed from text in `timeZone`, unless the text has its own. */
 export function withTimeZone(type: ValueType, timeZone: string): ValueType {
   // A day, and the time on a wall clock, are no instants.
-  if (type.kind === "date") return /^(date|local)/.test(type.stored ?? "") ? type : { ...type, timeZone };
-  if (type.kind === "list") return { ...type, item: withTimeZone(type.item, timeZone) };
-  if (type.kind === "map") return { ...type, value: withTimeZone(type.value, timeZone) };
+  return mapDates(type, (date) => (/^(date|local)/.test(date.stored ?? "") ? date : { ...date, timeZone }));
+}
+
+/** Replaces each part of the kind `date`, except in the keys of a map. */
+export function mapDates(type: ValueType, replace: (date: ScalarType) => ValueType): ValueType {
+  if (type.kind === "date") return replace(type);
+  if (type.kind === "list") return { ...type, item: mapDates(type.item, replace) };
+  if (type.kind === "map") return { ...type, value: mapDates(type.value, replace) };
   if (type.kind !== "struct") return type;
-  return { ...type, fields: type.fields.map((field) => ({ ...field, type: withTimeZone(field.type, timeZone) })) };
+  return { ...type, fields: type.fields.map((field) => ({ ...field, type: mapDates(field.type, replace) })) };
 }
 
 /**

@@ -12,7 +12,19 @@ import {
   roundingReportsOf,
   savedDigitsOf,
 } from "volley/internal";
+import { mapDates } from "./local-times.js";
 import { asStoredDate } from "./temporal-columns.js";
+import type { ValueType } from "./type.js";
+
+/** Returns the type of rows whose times, when they are parsed from text, are reported under the names of their columns. */
+export function withReportedTimes(row: ValueType): ValueType {
+  if (row.kind !== "struct") return row;
+  const fields = row.fields.map((field) => ({
+    ...field,
+    type: mapDates(field.type, (date) => ({ ...date, column: field.name })),
+  }));
+  return { ...row, fields };
+}
 
 /** Returns the function to which a writer passes each time that it stores at `path`. */
 export function savedTimeReporter(path: string): (time: unknown) => void {

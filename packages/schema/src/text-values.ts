@@ -1,6 +1,6 @@
 /** The text forms of values in CSV, JSON and directory names. A parser returns its input if the text is not valid. */
 
-import { exactIsoText, parseIsoDate } from "volley/internal";
+import { digitsReporter, exactIsoText, nanosecondsOf, parseIsoDate } from "volley/internal";
 import { normalizeDecimal, PRECISION_MAX, unscaledDecimal } from "./decimal.js";
 import { localTimeConverter } from "./local-times.js";
 import { asTimeClass } from "./stored-times.js";
@@ -47,9 +47,14 @@ const TEXT_PARSERS: Partial<Record<ValueType["kind"], (text: string) => unknown>
 /** Returns the function that parses the text of a type, or undefined if the text is used as it is. */
 export function textParser(type: ValueType): ((text: string) => unknown) | undefined {
   if (type.kind === "date") {
-    const { timeZone, timeClass } = type;
+    const { timeZone, timeClass, column } = type;
     const parse = timeZone === undefined ? parseDate : zonedDateParser(timeZone);
-    return timeClass === undefined ? parse : (text) => asTimeClass(parse(text), timeClass);
+    const report = column === undefined ? undefined : digitsReporter({ column, event: "readExactTime" });
+    return (text) => {
+      const time = parse(text);
+      if (typeof time !== "string" && nanosecondsOf(time) !== 0) report?.();
+      return timeClass === undefined ? time : asTimeClass(time, timeClass);
+    };
   }
   return type.kind === "decimal" ? (text) => normalizeDecimal(text, type) : TEXT_PARSERS[type.kind];
 }

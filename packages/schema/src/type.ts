@@ -31,6 +31,10 @@ export interface ScalarType extends Flags {
   readonly fractionDigits?: number;
   /** @internal The zone in which the text of a Date is read if it has none. The default is UTC. */
   readonly timeZone?: string;
+  /** @internal The column under whose name a reader reports the text of a time with digits below a millisecond. */
+  readonly column?: string;
+  /** @internal Whether a column without a declared unit rounds the nanoseconds of Temporal values, which the clock gives them. */
+  readonly roundsTemporal?: boolean;
   /** @internal The class of `Temporal` that a schema asks for instead of a Date. */
   readonly timeClass?: TimeClass;
   /** @internal The strings that `z.stringbool` takes for false and for true. */

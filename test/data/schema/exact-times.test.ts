@@ -128,6 +128,29 @@ describe("nanoseconds", async () => {
     }
   });
 
+  const inUnit = (stored: string) => z.object({ at: z.date().meta({ stored }) });
+  const ROUNDED = PRECISE.map(() => "2026-01-05T10:00:00.123456Z");
+  const [precise] = await rows.collect();
+  const late = vc.parallelize([...Array(2000).fill({ at: new Date(0) }), precise], 1);
+
+  it("are rounded by a Delta table only if its column has been declared", async () => {
+    const path = newPath();
+    for (const each of [rows, late]) await expectError("INVALID_DATA", each.saveAsDeltaTable(path), '"timestamp_us"');
+    await expectError("INVALID_DATA", F.DeltaTable.forPath(session, path).upsert(rows, { key: "at" }), "nanoseconds");
+    await rows.saveAsDeltaTable(path, { schema: inUnit("timestamp_us") });
+    await rows.saveAsDeltaTable(path, { mode: "append" });
+    expect(stringsOf(await vc.deltaTable(path).collect())).toEqual([...ROUNDED, ...ROUNDED]);
+  });
+
+  it("are rounded by a DataFrame only if its column has been declared", async () => {
+    const path = put("precise.csv", `at\n${PRECISE.join("\n")}\n`);
+    const read = (schema) => session.read.csv(path, { schema }).collect();
+    await expectError("INVALID_DATA", session.createDataFrame(late).collect(), '"timestamp_ns"');
+    await expectError("INVALID_DATA", read(z.object({ at: z.date() })), '"timestamp_ns"');
+    expect(stringsOf(await read(inUnit("timestamp_ns")))).toEqual(PRECISE);
+    expect(stringsOf(await read(inUnit("timestamp_us")))).toEqual(ROUNDED);
+  });
+
   it("of the clock fit a Delta table, and can be compared with the year 9999", async () => {
     const now = Instant.from(PRECISE[0]!);
     const [first, second] = [newPath(), newPath()];

@@ -73,6 +73,39 @@ describe("a rounded column", () => {
     expect(await read().distinct().count()).toBe(2);
   });
 
+  it.each([
+    ["csv", "csvFile", "saveAsCsvFile"],
+    ["json", "jsonFile", "saveAsJsonFile"],
+  ] as const)("does not overwrite its source in %s, nor is it a key", async (format, reader, writer) => {
+    const [path, table] = [newPath(), newPath()];
+    await (await orders().rdd())[writer](path);
+    const read = (schema: z.ZodType<Order> = AsDate) => shared.vc[reader](path, { schema });
+    await expectRefusal("ROUNDED_COLUMN_SAVED", read().map(round)[writer](path, OVERWRITE), '"created"');
+    const upsert = DeltaTable.forPath(session, table).upsert(read().map(round), { key: "created" });
+    await expectRefusal("ROUNDED_COLUMN_SAVED", upsert, "as a key");
+    await read()[writer](path, OVERWRITE);
+    expect(await read(AsText).collect()).toEqual([{ id: 1, created: EXACT }]);
+    await session.read[format](path, { schema: AsDate }).write[format](path, OVERWRITE);
+    expect(
+      await read()
+        .map(({ created }) => String((created as Date).toTemporalInstant()))
+        .collect(),
+    ).toEqual([EXACT]);
+  });
+
+  it.each(["delta", "parquet"] as const)("does not return to %s through a DataFrame", async (format) => {
+    const path = newPath();
+    await orders().write[format](path);
+    const frame = async (change: (order: Order) => Order) =>
+      session.createDataFrame((await session.read[format]<Order>(path).rdd()).map(change));
+    await expectRefusal("ROUNDED_COLUMN_SAVED", (await frame(round)).write[format](path, OVERWRITE), '"created"');
+    const target = DeltaTable.forPath(session, newPath());
+    await expectRefusal("ROUNDED_COLUMN_SAVED", target.upsert(await frame(round), { key: "created" }), "as a key");
+    await target.upsert(await frame((order) => order), { key: "created" });
+    await (await frame((order) => order)).write[format](path, OVERWRITE);
+    expect(await session.read[format](path, { schema: AsText }).collect()).toEqual([{ id: 1, created: EXACT }]);
+  });
+
   it("may overwrite its source under another name or type", async () => {
     const path = newPath();
     await orders().write.delta(path);

@@ -42,7 +42,7 @@ export async function writeDataFiles(
   { method, layout, rowType }: RowLayout,
 ): Promise<WrittenDeltaFile[]> {
   const { stored, partitionColumns } = layout;
-  const columns = withJsonColumns(stored.map(checkedField), rowType);
+  const columns = withRowType(stored.map(checkedField), rowType);
   const parquet = await parquetWriter(
     {
       columns,
@@ -93,10 +93,17 @@ export async function writeDataFiles(
   return written;
 }
 
-/** A table stores free-form JSON as text, so only the type of the rows tells which values must be converted to it. */
-export function withJsonColumns(fields: readonly Field[], rowType: ValueType): readonly Field[] {
-  const combine = (column: ValueType, field: ValueType) =>
-    column.kind === "string" && isJsonColumn(field) ? { ...field, forbidsNull: column.forbidsNull === true } : column;
+/**
+ * Adds what only the type of the rows tells: which values must be converted to JSON, which a table stores as text, and
+ * which times have no declared unit, and so must not be rounded.
+ */
+export function withRowType(fields: readonly Field[], rowType: ValueType): readonly Field[] {
+  const combine = (column: ValueType, field: ValueType): ValueType => {
+    const forbidsNull = column.forbidsNull === true;
+    if (column.kind === "date" && field.kind === "date" && field.stored === undefined)
+      return column.stored === "timestamp_us" ? { kind: "date", roundsTemporal: true, forbidsNull } : column;
+    return column.kind === "string" && isJsonColumn(field) ? { ...field, forbidsNull } : column;
+  };
   return (combineTypes({ kind: "struct", fields }, rowType, combine) as StructType).fields;
 }
 

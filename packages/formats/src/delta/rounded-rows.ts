@@ -16,9 +16,23 @@ export function roundableColumns(columns: readonly Field[]): WrittenColumn[] {
 }
 
 /** Call it after the rows have been computed, and before the commit. */
-export async function refuseRoundedRows(rows: RDD<unknown>, target: RoundedTarget): Promise<void> {
+async function refuseRoundedRows(rows: RDD<unknown>, target: RoundedTarget): Promise<void> {
   const message = await roundedColumnProblem(rows, target);
   if (message !== undefined) postEvent(rows.context, { kind: "warning", code: "ROUNDED_COLUMN_SAVED", message });
+}
+
+/** Like `refuseRoundedRows`, for a save of files that deletes those of the listings `replaced`. */
+export function refuseRoundedFiles(
+  rows: RDD<unknown>,
+  method: string,
+  replaced: readonly unknown[],
+  columns: readonly WrittenColumn[] = [],
+): Promise<void> {
+  return refuseRoundedRows(rows, {
+    method,
+    columns,
+    replaces: ({ listings }) => listings.some((listing) => replaced.includes(listing)),
+  });
 }
 
 /** Like `refuseRoundedRows`, for an overwrite of a Delta table or an upsert with a `key`. */

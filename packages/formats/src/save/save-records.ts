@@ -16,7 +16,7 @@ import { ARROW } from "../arrow/arrow-types.js";
 import { checkFormatOptions, invalidOptions } from "../base/options.js";
 import { warnOfRepeatedTransforms, withTransformCheck } from "../base/repeated-transforms.js";
 import { csvCharacters, isTabSeparated } from "../csv/csv-characters.js";
-import { refuseRoundedRows, roundableColumns, type WrittenColumn } from "../delta/rounded-rows.js";
+import { refuseRoundedFiles, roundableColumns, type WrittenColumn } from "../delta/rounded-rows.js";
 import { showsDateStyle } from "../write/column-text.js";
 import { HeldBatches } from "../write/held-batches.js";
 import { findExistingTable } from "./existing-table.js";
@@ -74,11 +74,12 @@ export async function saveRecords(
     singleFile,
     prepare: layoutFinder(rdd, path, options.mode, settings, method, singleFile ? rows : rdd, keep),
     check: (results, replaced) =>
-      refuseRoundedRows(rows, {
+      refuseRoundedFiles(
+        rows,
         method,
-        columns: (results as WrittenColumn[][]).find((columns) => columns.length > 0) ?? [],
-        replaces: ({ listings }) => listings.some((listing) => replaced.includes(listing)),
-      }),
+        replaced,
+        (results as WrittenColumn[][]).find((columns) => columns.length > 0),
+      ),
   }).finally(release);
   return { rows: saved.rows, files: saved.files, bytes: saved.bytes };
 }

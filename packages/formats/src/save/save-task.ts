@@ -2,7 +2,7 @@
 
 import type { FileFormat } from "volley";
 import { type Batch, partitionDirectory, type TaskOutput } from "volley/extend";
-import { type Field, fieldOf, storedRow, type ZodSchema } from "volley/schema";
+import { type Field, fieldOf, savedTimeReporter, storedRow, type ZodSchema } from "volley/schema";
 import { arrowWriter } from "../arrow/arrow-writer.js";
 import { csvWriter } from "../csv/csv-writer.js";
 import { jsonWriter } from "../json/json-writer.js";
@@ -56,7 +56,9 @@ export async function writePartition(
   const open = () =>
     keys.length > 0 ? new PartitionedFiles(format, output, directoryFinder(keys)) : new PartFile(format, output);
   let files = writesEmptyFiles && output.partition === 0 ? open() : undefined;
+  const reportTimes = isTyped(settings.format) ? undefined : timeReporter();
   const add = (row: unknown) => {
+    reportTimes?.(row);
     files ??= open();
     files.add(row);
   };
@@ -67,6 +69,19 @@ export async function writePartition(
     for (const row of batch.rows()) add(validated(settings.schema, row));
   }
   files?.finish();
+}
+
+/** Returns the function that reports the Dates of a row that is saved as text. Typed columns report their own. */
+function timeReporter(): (row: unknown) => void {
+  const nameToReport = new Map<string, (time: unknown) => void>();
+  return (row) => {
+    if (typeof row !== "object") return;
+    for (const name in row) {
+      const value = (row as Record<string, unknown>)[name];
+      if (value instanceof Date && nameToReport.size < REMEMBERED_NAMES_MAX)
+        nameToReport.getOrInsertComputed(name, savedTimeReporter)(value);
+    }
+  };
 }
 
 export function validated(schema: ZodSchema | undefined, row: unknown): unknown {

@@ -4,7 +4,7 @@ import type { RDD } from "volley";
 import { type Batch, declareFacts, mapBatchesAsync } from "volley/extend";
 import { warnOnce } from "volley/internal";
 import { type Field, fieldOf, isRecord, plannerOfAction, withJsonResults } from "volley/schema";
-import { explainingUnknownFields, rowField, withJsonColumns } from "../delta/data-files.js";
+import { explainingUnknownFields, rowField, withRowType } from "../delta/data-files.js";
 import type { DeltaTarget } from "../delta/open-delta.js";
 import { type DeltaPlan, planTable } from "../delta/plan-table.js";
 import type { DeltaBatch, DeltaOperation } from "../delta/transaction-types.js";
@@ -103,7 +103,7 @@ export async function* encodeRows(layout: UpsertLayout, batches: AsyncIterable<B
     { name: GIVEN, type: { kind: "string" } },
     { name: POSITION, type: { kind: "bigint" } },
   ];
-  const fields = [...withJsonColumns(all.map(rowField), rowType), ...extras];
+  const fields = [...withRowType(all.map(rowField), rowType), ...extras];
   const inFile = [...all.map(rowField), ...extras].map(({ type }, index): Field => ({ name: `c${index}`, type }));
   const format = await parquetWriter({ columns: fields, partitionBy: [], compression: undefined }, inFile);
   const names = new Set(all.map(({ name }) => name));

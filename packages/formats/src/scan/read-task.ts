@@ -3,7 +3,7 @@
 import { type BadRecord, type BadRecordsOption, type FileFormat, VolleyError } from "volley";
 import type { FileRange, InputFile, UsedParts } from "volley/extend";
 import { compiledSchema, currentScan } from "volley/internal";
-import { isRecord } from "volley/schema";
+import { isRecord, withReportedTimes } from "volley/schema";
 import { arrowReader } from "../arrow/arrow-reader.js";
 import type { CsvFindings } from "../base/csv-findings.js";
 import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
@@ -54,7 +54,16 @@ export function readContext(settings: ReadSettings, usedFields: readonly string[
   const showPosition = (locateRow: typeof scan.locateRow) => {
     scan.locateRow = locateRow;
   };
-  return { ...settings, schema, usedFields, usedParts, showPosition, badRecords: new BadRecords(settings.badRecords) };
+  const type = settings.type && withReportedTimes(settings.type);
+  return {
+    ...settings,
+    type,
+    schema,
+    usedFields,
+    usedParts,
+    showPosition,
+    badRecords: new BadRecords(settings.badRecords),
+  };
 }
 
 export function readPartition(

@@ -80,7 +80,9 @@ export function scalarEncoder(type: LeafType): Encoder {
     const encode = storedEncoder(storedTimeOf(type))!;
     // Only a column whose unit has been declared may round.
     if (type.stored !== undefined) return encode;
-    return (value) => (kindOf(value) === "date" && (type.isWide || !hasNanoseconds(value)) ? encode(value) : undefined);
+    const fits = (time: unknown) =>
+      type.isWide || !hasNanoseconds(time) || (type.roundsTemporal && !(time instanceof Date));
+    return (value) => (kindOf(value) === "date" && fits(value) ? encode(value) : undefined);
   }
   return (type.stored && storedEncoder(type.stored)) ?? SCALAR_ENCODERS[type.kind];
 }
@@ -102,6 +104,8 @@ function problemOf(type: ValueType, value: unknown): string {
           : "";
     return `its column has the type ${type.stored}, which cannot hold that exactly${hint}`;
   }
+  if (type.kind === "date" && type.roundsTemporal === true && hasNanoseconds(value))
+    return 'Delta Lake has no nanoseconds. To round them, save with a schema that has z.date().meta({ stored: "timestamp_us" })';
   if (type.kind === "date" && kindOf(value) === "date" && (type.isWide === true || hasNanoseconds(value)))
     return 'a column holds either nanoseconds or years outside 1678 to 2261. Choose its unit in a schema, with z.date().meta({ stored: "timestamp_ns" }) or "timestamp_us"';
   if (type.kind === "string" && typeof value === "string") return LONE_SURROGATE;

@@ -104,7 +104,7 @@ function bindRows(action: Action, { deleteWhere }: Upsert, rows: QueryNode): Pro
   return BoundQuery.of(marked, action);
 }
 
-/** `rdd` is the RDD that the query reads, if it has one. */
+/** `rdd` is the RDD that the query reads, unless the rows were given as a DataFrame. */
 async function upsertQuery(
   action: Action,
   upsert: Upsert,
@@ -115,7 +115,10 @@ async function upsertQuery(
   const { columns } = first.definition;
   const source = await storeSource(action, query, columns, upsert);
   if (source === undefined) return commitDelta(first);
-  if (rdd !== undefined) await refuseRoundedDeltaRows(rdd, first, upsert.key);
+  for (const rows of rdd === undefined
+    ? query.tables.values().flatMap(({ origin }) => (origin ? [origin] : []))
+    : [rdd])
+    await refuseRoundedDeltaRows(rows, first, upsert.key);
   const shapeOf = (some: readonly TableField[]) =>
     JSON.stringify(some, ["name", "type", "kind", "fields", "element", "key", "value", "precision", "scale", "isJson"]);
   const replan = (target: DeltaTarget, conflict: VolleyError) => {

@@ -3,7 +3,7 @@
 import type { SaveResult } from "volley";
 import { type RDD, type SaveMode, VolleyError } from "volley";
 import { declareFacts, mapBatchesAsync, postEvent, saveFiles, shuffleBlocks } from "volley/extend";
-import { findExistingTable } from "volley/formats";
+import { findExistingTable, refuseRoundedFiles } from "volley/formats";
 import { declareListings, type InputListing, isConditionError } from "volley/internal";
 import { MUST_DISTRIBUTE } from "../base/must-distribute.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
@@ -215,7 +215,10 @@ export class BoundQuery {
       savedColumns(this.columns, settings, table, action),
       table.keys.length > 0 ? this.reasonToKeepOrder() : undefined,
       (rdd: RDD<WrittenFile>) =>
-        saveFiles(rdd, directory, saveWrittenFiles.bind(undefined, settings, savedKeys(this.columns, table)), options),
+        saveFiles(rdd, directory, saveWrittenFiles.bind(undefined, settings, savedKeys(this.columns, table)), {
+          ...options,
+          check: (_, replaced) => refuseRoundedFiles(rdd, site.operator, replaced),
+        }),
     );
     return { rows, files, bytes };
   }

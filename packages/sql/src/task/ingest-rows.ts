@@ -113,7 +113,10 @@ function rowConverter({ columns, inferred, schema, arePlain }: IngestSpec): AddR
     name: column.name,
     notNull: column.notNull,
     isBigint: column.type.id === "BIGINT",
-    convert: fromJs(column.type, `column "${column.name}"`, column.declared, column.name),
+    convert: fromJs(column.type, `column "${column.name}"`, column.declared, {
+      column: column.name,
+      isInferred: inferred,
+    }),
   }));
   const findUnknown = inferred ? unknownFieldFinder(structType(columns)) : undefined;
   const invalid = (problem: string, row: unknown) => new VolleyError("INVALID_DATA", `${problem}: ${showValue(row)}`);

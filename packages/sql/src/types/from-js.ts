@@ -10,6 +10,7 @@ import {
   decimalText,
   entriesOf,
   fieldOf,
+  hasNanoseconds,
   isRecord,
   isUnicode,
   isValidDate,
@@ -25,17 +26,40 @@ import { MS_PER_DAY } from "./to-js.js";
 import { declaredField, declaredItem } from "./zod-columns.js";
 
 const HAS_OFFSET = /:[\d.]+[+-]/;
+const UNIT_ADVICE =
+  'Choose its unit in a schema: z.date().meta({ stored: "timestamp_ns" }) keeps nanoseconds, and "timestamp_us" rounds them';
 
 /** Returns a value of the transfer type (see `transferType`). `undefined` becomes NULL. */
 export type FromJs = (value: unknown) => DuckDBValue;
 
+/** Where a value of a row goes. */
+interface Destination {
+  /** The name of its column, unless it is only a part of that. */
+  readonly column?: string;
+  /** Whether the type comes from the first rows. */
+  readonly isInferred?: boolean | undefined;
+}
+
 /** `label` names the value in an error, such as `column "id"`. The converter throws INVALID_DATA. */
-export function fromJs(type: SqlType, label: string, declared?: ValueType, column?: string): FromJs {
-  const convert = tryFromJs(type, label, declared);
+export function fromJs(
+  type: SqlType,
+  label: string,
+  declared?: ValueType,
+  { column, isInferred }: Destination = {},
+): FromJs {
+  const convert = tryFromJs(type, label, declared, { isInferred });
+  // Only a column whose unit has been declared may round.
+  const hasNoUnit = isInferred === true || (declared?.kind === "date" && declared.stored === undefined);
+  const refusesNanoseconds = hasNoUnit && (type.id === "TIMESTAMP" || type.id === "TIMESTAMP_TZ");
   const report = column !== undefined && isTimestamp(type) ? savedTimeReporter(column) : undefined;
   return (value) => {
     if (value === null || value === undefined) return null;
     report?.(value);
+    if (refusesNanoseconds && value instanceof Date && hasNanoseconds(value))
+      throw new VolleyError(
+        "INVALID_DATA",
+        `${label} holds microseconds, but it is ${showValue(value)}. ${UNIT_ADVICE}`,
+      );
     const converted = convert(asStoredDate(value));
     if (converted !== undefined) return converted;
     const hint = hintFor(value, type);
@@ -67,6 +91,7 @@ function tryFromJs(
   type: SqlType,
   label: string,
   declared: ValueType | undefined,
+  part: Destination,
 ): (value: unknown) => DuckDBValue | undefined {
   const api = duckdb();
   if (declared?.kind === "unknown" && declared.isJson === true) return jsonTextOf;
@@ -119,14 +144,14 @@ function tryFromJs(
       };
     }
     case "LIST": {
-      const element = fromJs(childType(type), `an element of ${label}`, declaredItem(declared));
+      const element = fromJs(childType(type), `an element of ${label}`, declaredItem(declared), part);
       const isList = (value: unknown): value is Iterable<unknown> => kindOf(value) === "list";
       return (value) => (isList(value) ? api.listValue(Array.from(value, (item) => element(item))) : undefined);
     }
     case "MAP": {
       const map = declared?.kind === "map" ? declared : undefined;
-      const toKey = fromJs(childType(type, 0), `a key of ${label}`, map?.key);
-      const toValue = fromJs(childType(type, 1), `a value of ${label}`, map?.value);
+      const toKey = fromJs(childType(type, 0), `a key of ${label}`, map?.key, part);
+      const toValue = fromJs(childType(type, 1), `a value of ${label}`, map?.value, part);
       const toEntry = ([key, value]: [unknown, unknown]) => ({ key: toKey(key), value: toValue(value) });
       return (value) => {
         const entries = entriesOf(value)?.map(toEntry);
@@ -138,7 +163,7 @@ function tryFromJs(
     case "STRUCT": {
       const fields = type.children.map(({ name, type }) => ({
         name,
-        convert: fromJs(type, `"${name}" of ${label}`, declaredField(declared, name)),
+        convert: fromJs(type, `"${name}" of ${label}`, declaredField(declared, name), part),
       }));
       const isTuple = fields.every(({ name }, index) => name === String(index));
       return (value) => {

@@ -113,7 +113,8 @@ export function sqlTypeOf(type: ValueType, path: string, keepsStored = false): S
 /** A Date is an instant, unless its schema says that it is a day or the time on a wall clock. */
 function dateType({ stored, isWide }: Extract<ValueType, { kind: ScalarKind }>): SqlType {
   const isInstant = stored === undefined || stored.startsWith("timestamp");
-  if (isWide === true) return isInstant ? PRECISE_INSTANT : scalarType("TIMESTAMP_NS");
+  if (isWide === true || stored?.endsWith("_ns") === true)
+    return isInstant ? PRECISE_INSTANT : scalarType("TIMESTAMP_NS");
   return isInstant ? INSTANT : scalarType("TIMESTAMP");
 }
 

@@ -4,6 +4,7 @@
  * @see https://avro.apache.org/docs/1.12.0/specification/
  */
 
+import type { AvroType } from "volley/formats";
 import { childPath, describeKind, type ValueType } from "volley/schema";
 import { invalidArgument } from "../core/arguments.js";
 
@@ -23,11 +24,23 @@ const SCALAR_TYPES: Partial<Record<ValueType["kind"], unknown>> = {
   bigint: "long",
   boolean: "boolean",
   bytes: "bytes",
-  date: LOGICAL_TYPES["timestamp_ms"],
+  date: LOGICAL_TYPES["timestamp_us"],
 };
 
-/** Returns the JSON of the Avro schema for a type. Throws INVALID_ARGUMENT if Avro cannot hold it. */
-export function deriveAvro(root: ValueType, name: string): unknown {
+/** Returns the logical type of the field at `path`, or of its items. */
+function logicalTypeAt(type: AvroType | undefined, path: readonly string[]): string | undefined {
+  if (type === undefined) return undefined;
+  if (type.kind === "union") return type.branches.flatMap((branch) => logicalTypeAt(branch, path) ?? [])[0];
+  if ("item" in type) return logicalTypeAt(type.item, path);
+  if (type.kind !== "record") return type.logicalType;
+  return logicalTypeAt(type.fields.find(({ name }) => name === path[0])?.type, path.slice(1));
+}
+
+/**
+ * Returns the JSON of the Avro schema for a type. Throws INVALID_ARGUMENT if Avro cannot hold it. A Date keeps the unit that
+ * it has in the subject's `previous` schema, whose consumers would take another unit for theirs.
+ */
+export function deriveAvro(root: ValueType, name: string, previous?: AvroType): unknown {
   let records = 0;
   const unsupported = (path: string, what: string) =>
     invalidArgument(
@@ -42,6 +55,9 @@ export function deriveAvro(root: ValueType, name: string): unknown {
       return { type: "map", values: derive(type.value, path) };
     }
     if (type.kind !== "struct") {
+      const isOpen = type.kind === "date" && type.stored?.startsWith("timestamp") !== true && type.stored !== "date";
+      const logicalType = isOpen ? logicalTypeAt(previous, path.split(".")) : undefined;
+      if (logicalType?.includes("timestamp") === true) return { type: "long", logicalType };
       const scalar = LOGICAL_TYPES[type.stored ?? ""] ?? SCALAR_TYPES[type.kind];
       if (scalar === undefined) throw unsupported(path, describeKind(type.kind));
       return scalar;

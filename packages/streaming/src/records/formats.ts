@@ -3,7 +3,14 @@
 import { isUtf8 } from "node:buffer";
 import { type RowSchema, VolleyError } from "volley";
 import { checkOptions } from "volley/extend";
-import { avroDecoder, avroEncoder, mayHaveLongNumber, parseAvro, withExactNumbers } from "volley/formats";
+import {
+  type AvroType,
+  avroDecoder,
+  avroEncoder,
+  mayHaveLongNumber,
+  parseAvro,
+  withExactNumbers,
+} from "volley/formats";
 import { BoundedMap, describeValueAt, showValue } from "volley/internal";
 import {
   converterTo,
@@ -229,6 +236,7 @@ export async function resolveOutputFormat(
   const schemaType = format.toUpperCase();
   const type = schema && typeOfSchema(schema, "out");
   const latest = await askRegistry<RegisteredSchema>(registry, `${versionsPath(subject)}/latest`, patience);
+  let previous: AvroType | undefined;
   if (latest !== undefined) {
     const registered = { ...(await withReferences(registry, latest, patience)), id: latest.id! };
     if (registered.type !== schemaType)
@@ -236,8 +244,9 @@ export async function resolveOutputFormat(
     const names = usable(registered.id, () => fieldNamesOf(registered));
     if (type?.kind !== "struct" || type.fields.every(({ name }) => names?.includes(name) ?? true))
       return { format, schema, registered };
+    if (format === "avro") previous = parseAvro(registered);
   }
-  const derived = type && (format === "avro" ? deriveAvro(type, subject) : jsonSchemaOf(schema));
+  const derived = type && (format === "avro" ? deriveAvro(type, subject, previous) : jsonSchemaOf(schema));
   if (derived === undefined)
     throw registryFailure(
       `${registry.url} has no schema for the subject "${subject}". Register one, or give kafkaSink a zod schema`,
