@@ -134,7 +134,7 @@ export function postgresSink<T extends object>(given: PostgresSinkOptions): Post
         const advice = "To set such rows aside, give writeStream a badRecordSink.";
         throw new VolleyError(
           "INVALID_DATA",
-          `${error}\nThe row is ${hideCredentials(text.slice(0, SHOWN_ROW_LENGTH_MAX))}. ${advice}`,
+          `${error}\nThe row is ${hideCredentials(text).slice(0, SHOWN_ROW_LENGTH_MAX)}. ${advice}`,
         );
       };
       const save = async () => {

@@ -1,6 +1,7 @@
 /** The checks and the SQL that make the insertion of staged rows an upsert. */
 
 import { VolleyError } from "volley";
+import { hideCredentials } from "volley/internal";
 import { type Column, missingColumn, type Table } from "./catalog.js";
 import { type Connection, quoteName } from "./connection.js";
 import { invalidRow } from "./invalid-value.js";
@@ -45,7 +46,7 @@ export async function rejectDuplicateKeys(
   if (duplicate === undefined) return;
   throw new VolleyError(
     "INVALID_DATA",
-    `cannot ${purpose}: several rows have the key (${names}) = ${duplicate.value.slice(0, 200)}. ` +
+    `cannot ${purpose}: several rows have the ${hideCredentials(`key (${names}) = ${duplicate.value}`).slice(0, 300)}. ` +
       "Reduce the rows to one per key first, for example with reduceByKey",
   );
 }

@@ -1,11 +1,14 @@
 /** With default options, no message shows a credential, and PostgreSQL gets TLS if it offers that. */
 
 import { once } from "node:events";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
+import { dirname, join } from "node:path";
 import { TLSSocket } from "node:tls";
 import { inspect } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
 import { postgresQuery } from "volley/postgres";
+import { SqlSession } from "volley/sql";
 import { fileSink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { Authority } from "../../kit/certificates.ts";
@@ -33,6 +36,33 @@ it("hides the password of a row that fails", async () => {
   await expect.poll(events).toContain("bad user");
   expect(printed).toContain('record: { name: "ada", login: { password: [hidden] } }');
   expect(printed + events()).not.toContain(SECRET);
+});
+
+it("hides the secrets of a row's URLs, in the message too", async () => {
+  const events = eventsOfTest();
+  const row = { db: `postgres://app:${SECRET}@db.invalid/shop`, export: `https://files.invalid/a.csv?sig=${SECRET}` };
+  const failed = context()
+    .parallelize([{ ...row, pass: SECRET }])
+    .map(({ db }) => {
+      throw new Error(`cannot migrate ${db}`);
+    });
+  const error = await failed.collect().catch((error) => error);
+  await expect.poll(events).toContain("cannot migrate postgres://db.invalid/shop");
+  expect(inspect(error)).toContain("https://files.invalid/a.csv?[hidden]");
+  expect(inspect(error) + error.stack + events()).not.toContain(SECRET);
+});
+
+it("gives the position of a ragged CSV line, and none of its values", async () => {
+  const path = join(newDirectory(), "users.csv");
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, `name,password\nada,x\nbob,${SECRET},admin\n`);
+  const { read } = await SqlSession.create(context());
+  const schema = { name: "varchar", password: "varchar" };
+  for (const rows of [context().csvFile(path), read.csv(path), read.csv(path, { schema })]) {
+    const printed = inspect(await rows.collect().catch((error) => error));
+    expect(printed).toMatch(/byte 20|line:? 3/i);
+    expect(printed).not.toContain(SECRET);
+  }
 });
 
 it("hides the password of a row that a sink refuses", async () => {

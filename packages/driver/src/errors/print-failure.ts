@@ -51,14 +51,14 @@ export function withDetails(
   message: readonly string[],
   { place, record, inputFile, inputPosition, cutOffRows, codeFrame }: ErrorDetails,
 ): string {
-  const lines = message.map(hideCredentials);
+  const lines = [...message];
   if (place !== undefined) lines.push(`  at ${place.file}:${place.line}:${place.column}`);
   if (record !== undefined) lines.push(`  record: ${shorten(record.replaceAll("\n", "\\n"), RECORD_WIDTH_MAX)}`);
   if (inputFile !== undefined) lines.push(`  input file: ${[inputFile, inputPosition ?? []].flat().join(", ")}`);
   if (cutOffRows !== undefined) lines.push(cutOffLine(cutOffRows));
   const frame = codeFrame?.split("\n") ?? [];
   if (lines.length + frame.length < REPORT_LINES_MAX) lines.push(...frame.map((line) => `  ${line}`));
-  return stripTerminalEscapes(lines.join("\n"));
+  return hideCredentials(stripTerminalEscapes(lines.join("\n")));
 }
 
 /** The rows are known only after the error has been created. */

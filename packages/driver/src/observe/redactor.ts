@@ -1,7 +1,6 @@
 /** Removes secrets from events, before they reach the event log, a report, the web UI or a listener. */
 
-import { withoutSecrets } from "@volley/engine/lib/files/locations.js";
-import { HIDDEN, hideCredentials } from "@volley/engine/lib/text/credentials.js";
+import { HIDDEN, hideCredentials, hideInAddresses } from "@volley/engine/lib/text/credentials.js";
 
 /** The most recent values are kept, so that a loop of queries does not fill the memory. */
 const VALUES_MAX = 1000;
@@ -9,13 +8,6 @@ const VALUES_MAX = 1000;
 const DISTINCT_LENGTH = 12;
 /** The fields with text that can quote a value. Those with names and states must stay as they are. */
 const FREE_TEXT = new Set(["message", "report", "detail", "plan", "steps", "details", "output"]);
-
-const URL_PATTERN = /(?<![a-z0-9+])[a-z][a-z0-9+]{0,15}:\/\/[^\s"`<>]+/gi;
-/**
- * The signature of an Azure SAS, and the secrets of connection strings. One in quotes, or in ODBC's braces, is hidden with
- * the rest of its line, because a message may have escaped it or cut it off.
- */
-const ASSIGNED_SECRET = /\b(sig|AccountKey|SharedAccessKey|password|pwd)=(?:\\*["'{].*|[^\s&;"'`]+)/gi;
 
 export class Redactor {
   readonly #values = new Set<string>();
@@ -47,18 +39,12 @@ export class Redactor {
   }
 
   #redactText(given: string, field: string): string {
-    let text = FREE_TEXT.has(field) ? hideCredentials(given) : given;
-    for (const value of FREE_TEXT.has(field) ? this.#values : []) {
+    if (!FREE_TEXT.has(field)) return hideInAddresses(given);
+    let text = given;
+    for (const value of this.#values) {
       if (value.length >= DISTINCT_LENGTH) text = text.replaceAll(value, HIDDEN);
       else text = text.replaceAll(`'${value}'`, `'${HIDDEN}'`).replaceAll(`"${value}"`, `"${HIDDEN}"`);
     }
-    if (text.includes("://")) text = text.replace(URL_PATTERN, redactUrl);
-    return text.includes("=") ? text.replace(ASSIGNED_SECRET, `$1=${HIDDEN}`) : text;
+    return hideCredentials(text);
   }
-}
-
-/** Keeps the fragment, which links to the documentation have, and a question mark that is part of a glob. */
-function redactUrl(url: string): string {
-  const withoutUser = url.includes("@") ? withoutSecrets(url) : url;
-  return withoutUser.replace(/^(https?:[^?]*|[^?]*(?=\?.*=))\?[^']+/i, `$1?${HIDDEN}`);
 }

@@ -6,6 +6,7 @@
  */
 
 import { userFrames } from "./call-sites/user-frames.js";
+import { hideCredentials } from "./text/credentials.js";
 import { stripTerminalEscapes } from "./text/terminal-text.js";
 import type { DefaultErrorCode } from "./warning-codes.js";
 
@@ -392,7 +393,7 @@ export class VolleyError extends Error {
 /** Messages quote rows, file names and the reports of other hosts, and most end up in a terminal. */
 function printable(message: string): string {
   try {
-    return stripTerminalEscapes(message);
+    return hideCredentials(stripTerminalEscapes(message));
   } catch {
     // User code on an executor may have patched the string built-ins. The driver strips the message when it arrives.
     return message;

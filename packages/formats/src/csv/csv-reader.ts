@@ -191,8 +191,8 @@ function syntaxProblem(scanner: CsvScanner, names: readonly string[]): Rejection
       `${describeValueAt(names[field] ?? `_c${field}`, scanner.text(field))}: ${quoteProblem(scanner)}${scanner.escapeHint(scanner.text(field))}`,
     );
   if (scanner.hasFieldCount(names.length)) return undefined;
-  const text = JSON.stringify(scanner.recordText().slice(0, 100));
-  return new Rejection(`expected ${names.length} fields, but found ${fieldCount} in ${text}`);
+  // The values of such a line have no names, by which a credential could be hidden.
+  return new Rejection(`expected ${names.length} fields, but found ${fieldCount}`);
 }
 
 function fieldReader(field: number, type: ValueType, format?: ValueFormat): (scanner: CsvScanner) => unknown {

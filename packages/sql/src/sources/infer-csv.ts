@@ -214,7 +214,7 @@ function regularRecords(
     else if (settings.badRecords === undefined || record === first) {
       const leading = csvRecords(text, layout.quoting).take(ADVISED_RECORDS).toArray();
       const advice = record.hasStrayQuote ? "" : ` ${layoutAdvice(leading, layout.first?.row ?? 0)} ${SKIP_ADVICE}`;
-      const message = `${path}, line ${record.line}: ${showValue(record.text.split("\n")[0])} ${problem}${advice}`;
+      const message = `${path}, line ${record.line}: it ${problem}${advice}`;
       throw new VolleyError("FILE_DAMAGED", message, { details: { path } });
     }
   }

@@ -60,6 +60,8 @@ export function damagedFileError(
   const advice =
     /Possible (?:fixes|solution)|Try auto-detecting|Try setting|Candidate bindings|Column \S+ is being converted|The search space/i;
   let detail = parseError(error).text.split(advice)[0]!;
+  // The values of a line have no names, by which a credential could be hidden. DuckDB puts the problem on the next line.
+  detail = detail.replace(/Original Line: (?:.*(?=Expected Number of Columns)|[^\n]*\n)/s, "");
   for (const file of staged) detail = detail.replaceAll(file.localPath, file.part.file.path);
   detail = detail.trim().replace(/\s*\n\s*/g, "; ");
   detail = detail.replace(/(?<=on Line: )\d+/, (line) => String(linesAbove + Number(line)));

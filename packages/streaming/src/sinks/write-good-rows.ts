@@ -40,7 +40,7 @@ export async function writeGoodRows<Trial extends TrialWrite>(
       const [bad] = await badRowsOf(await writer.prepareTrial()).take(1);
       if (bad === undefined) throw error;
       const advice = query?.isForBadRecords ? "" : " To set such rows aside, give writeStream a badRecordSink.";
-      const message = `${bad[1]}\nThe row is ${hideCredentials(bad[0].slice(0, SHOWN_ROW_LENGTH_MAX))}.${advice}`;
+      const message = `${bad[1]}\nThe row is ${hideCredentials(bad[0]).slice(0, SHOWN_ROW_LENGTH_MAX)}.${advice}`;
       throw new VolleyError(error.code, message, { cause: error });
     }
     return;

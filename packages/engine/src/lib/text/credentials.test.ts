@@ -15,9 +15,16 @@ it("knows the names of credentials", () => {
     "access_token",
     "Authorization",
     "cookie",
+    "pass",
+    "SMTP_PASS",
+    "dbPass",
   ];
   expect(names.filter((name) => !isCredential(name))).toEqual([]);
-  expect(["key", "sortKey", "token", "secretary", "passwordLength"].filter((name) => isCredential(name))).toEqual([]);
+  expect(
+    ["key", "sortKey", "token", "secretary", "passwordLength", "bypass", "COMPASS"].filter((name) =>
+      isCredential(name),
+    ),
+  ).toEqual([]);
   expect([15, 16].map((length) => isCredential("token", "x".repeat(length)))).toEqual([false, true]);
 });
 
@@ -28,7 +35,19 @@ it.each([
   ['{"apiKey":"cut of', '{"apiKey":[hidden]'],
   ['{"token":"123456789012345"}', '{"token":"123456789012345"}'],
   ["at readSecret:12", "at readSecret:12"],
-])("hides the credentials of %s", (text, expected) => expect(hideCredentials(text)).toBe(expected));
+  ["{ db: 'postgres://app:x@db/shop', n: 2 }", "{ db: 'postgres://db/shop', n: 2 }"],
+  ['"{\\"url\\":\\"https://h/a?Signature=x\\"}"', '"{\\"url\\":\\"https://h/a?[hidden]\\"}"'],
+  ["Server=db;Password=x;Port=1", "Server=db;Password=[hidden];Port=1"],
+  ['Key (id, "api_key")=(7, a(b)) already exists.', 'Key (id, "api_key")=([hidden]) already exists.'],
+  ["Key (id)=(7) already exists.", "Key (id)=(7) already exists."],
+])("hides the credentials of %s", (text, expected) => {
+  expect(hideCredentials(text)).toBe(expected);
+  expect(hideCredentials(expected)).toBe(expected);
+});
+
+it("hides a password in which a long value would be cut off", () => {
+  expect(describeRecord(`postgres://app:${"x".repeat(300)}@db/shop`)).toBe('"postgres://db/shop"');
+});
 
 it("hides them in the records of messages, but not in those that show() prints", async () => {
   const row = { key: "k", user: { credentials: { a: 1 }, password: null }, line: '{"password":"x"}' };

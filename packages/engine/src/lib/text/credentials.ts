@@ -1,10 +1,14 @@
-/** Recognizes the fields of a record that hold credentials, so that messages can leave their values out. */
+/** Finds the credentials in a text, so that errors, logs, events and reports all leave out the same ones. */
+
+import { withoutSecrets } from "../files/locations.js";
 
 export const HIDDEN = "[hidden]";
 
 /** The end of a name in lower case and without separators. A bare `key` is usually that of a pair or of a table. */
 const CREDENTIAL_NAME =
   /(?:pass(?:word|wd|phrase)(?:hash)?|^pwd|secret|credentials?|authorization|cookie|(?:api|access|private|secret|account|signing|encryption)key|(?:api|access|auth|bearer|refresh|session)token)$/;
+/** `pass` is a word of its own in `smtp_pass` and `dbPass`, but not in `bypass`. */
+const PASS = /(?:^|[^a-z])pass$|Pass$|(?:^|[^A-Z])PASS$/;
 /** A shorter `token` is probably a word of a text. */
 const TOKEN_LENGTH_MIN = 16;
 
@@ -13,18 +17,47 @@ const FIELD_NAME = /(?<![\w-])([\w-]{3,64})(?:\\*["'])?\s?:\s?(?=\\*["'`]|-?\d)/
 /** A number, or a string, which a message may have cut off. */
 const FIELD_VALUE = /-?\d[\d.]*|\\"(?:\\\\\\.|\\[^"]|[^\\\n])*(?:\\")?|(["'`])(?:\\.|(?!\1)[^\\\n])*\1?/y;
 
+const URL_PATTERN = /(?<![a-z0-9+])[a-z][a-z0-9+]{0,15}:\/\/[^\s"`<>]+/gi;
+/**
+ * The signature of an Azure SAS, and the secrets of connection strings. One in quotes, or in ODBC's braces, is hidden with
+ * the rest of its line, because a message may have escaped it or cut it off.
+ */
+const ASSIGNED_SECRET = /\b(sig|AccountKey|SharedAccessKey|password|pass|pwd)=(?:\\*["'{].*|[^\s&;"'`]+)/gi;
+/** PostgreSQL's detail for a violated constraint, as in `Key (tenant, api_key)=(7, abc) already exists.` */
+const KEY_VALUES = /\b(key \((.{1,500}?)\) ?= ?)\((.*\)|.*)/gi;
+
 /** `text` is the field's value, if that is a string. */
 export function isCredential(name: string, text = ""): boolean {
   const letters = name.toLowerCase().replace(/[^a-z]/g, "");
+  if (letters.endsWith("pass")) return PASS.test(name);
   return CREDENTIAL_NAME.test(letters) || (letters.endsWith("token") && text.length >= TOKEN_LENGTH_MIN);
 }
 
 /**
- * Hides the credentials of the records that a text quotes.
+ * Hides the credentials of the records, keys, URLs and connection strings that a text quotes. Shorten the text only
+ * afterwards, because a password is not recognized in half of a URL.
  *
  * @example hideCredentials('{"id":1,"password":"x"}') // '{"id":1,"password":[hidden]}'
  */
 export function hideCredentials(text: string): string {
+  const hideKey = (all: string, key: string, names: string, values: string) =>
+    names.split(/\W+/).some((name) => isCredential(name, values)) ? `${key}(${HIDDEN})` : all;
+  return hideInAddresses(hideFields(text).replace(KEY_VALUES, hideKey));
+}
+
+/** The part of `hideCredentials` for URLs and connection strings, which also suits names. */
+export function hideInAddresses(given: string): string {
+  const text = given.includes("://") ? given.replace(URL_PATTERN, hideInUrl) : given;
+  return text.includes("=") ? text.replace(ASSIGNED_SECRET, `$1=${HIDDEN}`) : text;
+}
+
+/** Keeps the fragment, which links to the documentation have, and a question mark that is part of a glob. */
+function hideInUrl(url: string): string {
+  const withoutUser = url.includes("@") ? withoutSecrets(url) : url;
+  return withoutUser.replace(/^(https?:[^?]*|[^?]*(?=\?.*=))\?[^']*[^'\\]/i, `$1?${HIDDEN}`);
+}
+
+function hideFields(text: string): string {
   let result = "";
   let copied = 0;
   for (const field of text.matchAll(FIELD_NAME)) {

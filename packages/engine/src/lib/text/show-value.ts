@@ -7,6 +7,8 @@ import { HIDDEN, hideCredentials, isCredential } from "./credentials.js";
 
 /** Enough characters to identify a value without flooding a screen or a log. */
 const LENGTH_MAX = 200;
+/** A secret that begins in the part of a string that is shown is assumed to end before this. */
+const SEARCHED_LENGTH_MAX = 10_000;
 const DEPTH_MAX = 4;
 const ITEMS_MAX = 10;
 
@@ -50,8 +52,8 @@ function format(value: unknown, lengthMax: number, style: Style): string {
 function describe(value: unknown, depth: number, style: Style): string {
   switch (typeof value) {
     case "string": {
-      const text = value.length > LENGTH_MAX ? `${value.slice(0, LENGTH_MAX)}…` : value;
-      return JSON.stringify(style.showsCredentials ? text : hideCredentials(text));
+      const text = style.showsCredentials ? value : hideCredentials(value.slice(0, SEARCHED_LENGTH_MAX));
+      return JSON.stringify(text.length > LENGTH_MAX ? `${text.slice(0, LENGTH_MAX)}…` : text);
     }
     case "bigint":
       return `${value}n`;
