@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { MessageChannel, type MessagePort, Worker } from "node:worker_threads";
+import { inheritedFlags } from "@volley/engine/lib/arguments/inherited-flags.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { type Failure, VolleyError } from "@volley/engine/lib/errors.js";
 import type { Theft } from "@volley/engine/runtime/stealing/stealing-host.js";
@@ -63,8 +64,7 @@ export interface SlotEvents {
 const STACK_MIB = 4;
 /** Enables `import.meta.resolve` relative to other files, and silences the warning about that feature. */
 const EXEC_ARGV = ["--experimental-import-meta-resolve", "--disable-warning=ExperimentalWarning"];
-/** Slots inherit the executor's profiling and TypeScript flags. */
-const OWN_ARGV = process.execArgv.filter((flag) => /^--(cpu-prof|experimental-(strip|transform)-types)/.test(flag));
+const OWN_ARGV = inheritedFlags(process.execArgv, "thread");
 const isProfiled = OWN_ARGV.some((flag) => flag.startsWith("--cpu-prof"));
 
 /** A thread that has not said for this long what it is waiting for is considered blocked. */

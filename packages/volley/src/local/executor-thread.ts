@@ -5,10 +5,9 @@
 
 import { EventEmitter } from "node:events";
 import { Worker } from "node:worker_threads";
-import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
+import { inheritedFlags } from "@volley/engine/lib/arguments/inherited-flags.js";
+import { executorEnvironment } from "./node-flags.js";
 
-/** The other inherited flags apply to the whole process, so a thread has them already and rejects them. */
-const THREAD_FLAG = /^--(?:conditions|require|preserve-symlinks|experimental-)/;
 /** The files through which VS Code and JetBrains IDEs attach. They expect to be loaded in every thread. */
 const EDITOR_PRELOAD =
   /--require[ =](?:"[^"]*(?:bootloader|debugConnector)\.js"|\S*(?:bootloader|debugConnector)\.js)/g;
@@ -29,7 +28,7 @@ export class ExecutorThread extends EventEmitter {
       eval: true,
       name: "executor",
       argv: [applicationDir],
-      execArgv: executorNodeFlags().filter((flag) => THREAD_FLAG.test(flag)),
+      execArgv: inheritedFlags(process.execArgv, "thread"),
       env: Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined)),
     });
     this.#worker.on("message", (message) => this.emit("message", message));

@@ -1,6 +1,8 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Worker } from "node:worker_threads";
+import { INHERITED_FLAGS, inheritedFlags } from "@volley/engine/lib/arguments/inherited-flags.js";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { ProcessListener } from "./executor-process.js";
 import { LocalSource } from "./local-source.js";
@@ -164,6 +166,17 @@ describe("executor processes", () => {
 });
 
 describe("an executor's Node options", () => {
+  it("give threads only flags that Node accepts for them", async () => {
+    const flags = ["--use-env-proxy", "-C", "staging", "--tls-min-v1.3", "--tls-cipher-list", "x", "--force-fips"];
+    expect(inheritedFlags(flags, "thread")).toEqual(["--use-env-proxy", "--conditions=staging", "--tls-min-v1.3"]);
+    expect(inheritedFlags(flags, "process").slice(3)).toEqual(["--tls-cipher-list=x", "--force-fips"]);
+    // The others need a file, or write one.
+    for (const flag of INHERITED_FLAGS.thread.filter((name) => !/cpu-prof|package-map/.test(name))) {
+      const given = flag.replace(/=$/, flag.includes("dns") ? "=ipv4first" : "=300");
+      await new Worker("", { eval: true, execArgv: inheritedFlags([given], "thread") }).terminate();
+    }
+  });
+
   it("inherit the package resolution flags, but no loaders", () => {
     expect(
       executorNodeFlags([
