@@ -1,11 +1,13 @@
 /** A real PostgreSQL server. Start it in a hook with a timeout of INSTALL_TIMEOUT_MS. */
-import { execFile, execFileSync } from "node:child_process";
+import { execFile, execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { chownSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { freePort } from "./free-port.ts";
-import { installDebian } from "./install.ts";
+import { installConda, installDebian } from "./install.ts";
 
 const VERSIONS = "/usr/lib/postgresql";
 
@@ -20,14 +22,24 @@ export interface Postgres {
   stop(): Promise<void>;
 }
 
-/** Starts an empty database on a loopback port, with password authentication. `options` are arguments of the server. */
-export async function startPostgres(options = ""): Promise<Postgres> {
+/**
+ * Starts an empty database on a loopback port, with password authentication. `options` are arguments of the server. It is
+ * Debian's, unless a major `version` is asked for.
+ */
+export async function startPostgres(options = "", version?: number): Promise<Postgres> {
   installDebian("postgresql");
-  const programs = join(VERSIONS, String(Math.max(...readdirSync(VERSIONS).map(Number))), "bin");
+  let programs = join(VERSIONS, String(Math.max(...readdirSync(VERSIONS).map(Number))), "bin");
   const user = serverUser();
   // Another user cannot enter the private temporary directory of the test run.
   const directory = mkdtempSync(join(user === undefined ? tmpdir() : "/tmp", "volley-postgres-"));
   if (user !== undefined) chownSync(directory, user.uid, user.gid);
+  if (version !== undefined) {
+    // Nor can it enter the directory of the tests' tools, so the packages are linked here once they are in the cache.
+    installConda(`postgresql-${version}`, `postgresql=${version}`);
+    const channel = ["--offline", "--override-channels", "-c", "conda-forge"];
+    execFileSync("micromamba", ["create", "-yq", "-p", join(directory, "server"), ...channel, `postgresql=${version}`]);
+    programs = join(directory, "server/bin");
+  }
   const run = (program: string, ...args: string[]) =>
     promisify(execFile)(join(programs, program), args, { ...user, cwd: directory, maxBuffer: 1 << 28 });
 
@@ -63,6 +75,41 @@ export async function startPostgres(options = ""): Promise<Postgres> {
     },
     async stop() {
       await crash();
+      rmSync(directory, { recursive: true });
+    },
+  };
+}
+
+/** Starts PgBouncer in transaction mode in front of a server. */
+export async function startPgBouncer(server: Postgres): Promise<Pick<Postgres, "url" | "stop">> {
+  installDebian("pgbouncer");
+  const user = serverUser();
+  const directory = mkdtempSync(join(user === undefined ? tmpdir() : "/tmp", "volley-pgbouncer-"));
+  if (user !== undefined) chownSync(directory, user.uid, user.gid);
+  const url = new URL(server.url);
+  const port = await freePort();
+  const settings = `[databases]
+postgres = host=127.0.0.1 port=${url.port}
+[pgbouncer]
+listen_addr = 127.0.0.1
+listen_port = ${port}
+unix_socket_dir =
+auth_type = scram-sha-256
+auth_file = users
+pool_mode = transaction
+`;
+  writeFileSync(join(directory, "settings.ini"), settings, { mode: 0o644 });
+  writeFileSync(join(directory, "users"), `"volley" "${server.password}"\n`, { mode: 0o644 });
+  const child = spawn("/usr/sbin/pgbouncer", ["settings.ini"], { ...user, cwd: directory });
+  const exited = once(child, "exit");
+  for await (const line of createInterface({ input: child.stderr })) if (line.includes("process up")) break;
+  child.stderr.resume();
+  url.port = String(port);
+  return {
+    url: url.href,
+    async stop() {
+      child.kill("SIGKILL");
+      await exited;
       rmSync(directory, { recursive: true });
     },
   };

@@ -2,6 +2,7 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { VolleyError } from "volley";
+import { isCredential } from "volley/internal";
 import type { Table } from "./catalog.js";
 import { Connection, quoteName } from "./connection.js";
 import { invalid, type SaveToPostgresOptions } from "./options.js";
@@ -46,12 +47,13 @@ export async function rejectCascades(connection: Connection, target: Table): Pro
 
 /** Runs `write` in the transaction of a save. */
 export async function commitRows(
-  connection: Connection,
   plan: SavePlan,
-  write: () => Promise<void>,
+  write: (connection: Connection) => Promise<void>,
   { url, mode, signal }: SaveToPostgresOptions,
   beforeInsert: BeforeInsert | undefined,
 ): Promise<void> {
+  await using connection = await Connection.open(url, plan.purpose);
+  connection.hidesRows = plan.target.columns.some(({ name }) => isCredential(name) || /token$/i.test(name));
   await connection.begin("BEGIN ISOLATION LEVEL READ COMMITTED");
   if ((await beforeInsert?.(connection, plan.target)) === false) return void (await connection.query("ROLLBACK"));
   // Unlike TRUNCATE, DELETE leaves the rows to running readers. The lock blocks only other writers.
@@ -59,7 +61,7 @@ export async function commitRows(
     await connection.query(
       `LOCK TABLE ${plan.target.name} IN SHARE ROW EXCLUSIVE MODE; DELETE FROM ${plan.target.name}`,
     );
-  await write();
+  await write(connection);
   const [{ id }] = await connection.query<[{ id: string }]>("SELECT txid_current()::text AS id");
   if (signal?.aborted) throw new VolleyError("CANCELLED", "the save was cancelled");
   try {
@@ -135,11 +137,7 @@ async function hasCommitted(url: string, purpose: string, transactionId: string)
 }
 
 async function transactionStatus(url: string, purpose: string, id: string): Promise<string> {
-  const connection = await Connection.open(url, purpose);
-  try {
-    const [{ status }] = await connection.query<[{ status: string }]>("SELECT txid_status($1) AS status", [id]);
-    return status;
-  } finally {
-    await connection.close();
-  }
+  await using connection = await Connection.open(url, purpose);
+  const [{ status }] = await connection.query<[{ status: string }]>("SELECT txid_status($1) AS status", [id]);
+  return status;
 }

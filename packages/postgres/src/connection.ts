@@ -27,6 +27,15 @@ const TRANSACTION_SETTINGS = [
   // A task keeps its transaction open while the user's functions run.
   "idle_in_transaction_session_timeout = 0",
 ];
+/** For the same reason. The setting exists since PostgreSQL 17. */
+const LIFT_TRANSACTION_TIMEOUT =
+  "SELECT set_config('transaction_timeout', '0', true) WHERE current_setting('transaction_timeout', true) IS NOT NULL";
+
+/** OpenSSL's and Node's codes for a certificate that cannot be trusted. */
+const UNTRUSTED_CERTIFICATE = /SELF_SIGNED_CERT|UNABLE_TO_(VERIFY_LEAF|GET_ISSUER)|ERR_TLS_CERT_ALTNAME/;
+const CERTIFICATE_ADVICE =
+  "Unlike psql, sslmode=require verifies the server. Add sslrootcert=<file of its certificate authority> to the URL, or " +
+  "encrypt without verifying with sslmode=no-verify";
 
 export type TextRow = (string | null)[];
 
@@ -51,12 +60,16 @@ export class Connection {
   readonly #purpose: string;
   /** Whether Volley itself has made the transaction read-only. */
   #isReadOnly = false;
+  /** The server's reason for ending the connection while it was idle. */
+  #endReason: ServerError | undefined;
 
   private constructor(client: Client, purpose: string) {
     this.client = client;
     this.#purpose = purpose;
     // The next query reports that an idle connection was lost. Without a listener, the event would end the process.
-    client.on("error", () => {});
+    client.on("error", (error: ServerError) => {
+      if (error.severity !== undefined) this.#endReason ??= error;
+    });
   }
 
   /** Without a stated mode, it behaves like libpq's default `sslmode=prefer`. In `pg`, that mode requires verified TLS. */
@@ -91,9 +104,9 @@ export class Connection {
     const connection = await Connection.open(url, purpose);
     task.addTaskCompletionListener(() => connection.close());
     await connection.begin(begin);
-    const [{ pid }] = await connection.query<[{ pid: number }]>("SELECT pg_backend_pid() AS pid");
+    const [running] = await connection.query<[Transaction]>("SELECT pg_backend_pid() AS pid, now()::text AS start");
     // If this fails, the server stops the statement when it notices that the connection is closed.
-    const cancel = () => void cancelStatement(url, pid).catch(() => connection.close());
+    const cancel = () => void cancelStatement(url, running).catch(() => connection.close());
     task.signal.throwIfAborted();
     task.signal.addEventListener("abort", cancel);
     task.addTaskCompletionListener(() => task.signal.removeEventListener("abort", cancel));
@@ -103,7 +116,8 @@ export class Connection {
   /** Starts a transaction with the given BEGIN statement. */
   async begin(statement: string): Promise<void> {
     this.#isReadOnly = statement.includes("READ ONLY");
-    await this.query([statement, ...TRANSACTION_SETTINGS.map((setting) => `SET LOCAL ${setting}`)].join("; "));
+    const settings = TRANSACTION_SETTINGS.map((setting) => `SET LOCAL ${setting}`);
+    await this.query([statement, ...settings, LIFT_TRANSACTION_TIMEOUT].join("; "));
   }
 
   /** With `values`, even an empty list, the text must be a single statement. */
@@ -130,15 +144,20 @@ export class Connection {
     return this.client.end();
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   convertError(error: unknown): VolleyError {
     if (VolleyError.is(error)) return error;
-    const { message, code = "", severity, detail, hint, where } = error as ServerError;
+    const { message, code = "", severity, detail, hint, where } = this.#endReason ?? (error as ServerError);
     const { host, port } = this.client;
     // Only the server's errors have a severity. An AggregateError from connecting has no message.
     const reason = severity === undefined ? `${message || code} (${host}:${port})` : `${message} (SQLSTATE ${code})`;
     const column = /^COPY .*?, (column .*)/s.exec(where ?? "")?.[1];
     const shownDetail = this.hidesRows && QUOTES_ROW.includes(code) ? undefined : detail;
     const text = [`cannot ${this.#purpose}: ${reason}`, column, shownDetail, hint].filter(Boolean).join("; ");
+    if (UNTRUSTED_CERTIFICATE.test(code)) return new VolleyError("UNAUTHORIZED", `${text}. ${CERTIFICATE_ADVICE}`);
     if (code === READ_ONLY_TRANSACTION && !this.#isReadOnly) return new VolleyError("POSTGRES_UNAVAILABLE", text);
     if (severity !== undefined) return new VolleyError(codeOfSqlState(code), text);
     return new VolleyError(message.startsWith("SASL") ? "UNAUTHORIZED" : "POSTGRES_UNAVAILABLE", text);
@@ -173,11 +192,16 @@ function createClient(connectionString: string, tls: Pick<ClientConfig, "ssl"> =
   }
 }
 
-async function cancelStatement(url: string, pid: number): Promise<void> {
-  const connection = await Connection.open(url, "cancel a statement");
-  try {
-    await connection.query("SELECT pg_cancel_backend($1)", [pid]);
-  } finally {
-    await connection.close();
-  }
+/** Behind a pooler, the process may have gone on to another client's transaction, which has another start. */
+interface Transaction {
+  readonly pid: number;
+  readonly start: string;
+}
+
+async function cancelStatement(url: string, { pid, start }: Transaction): Promise<void> {
+  await using connection = await Connection.open(url, "cancel a statement");
+  await connection.query("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE pid = $1 AND xact_start = $2", [
+    pid,
+    start,
+  ]);
 }

@@ -33,10 +33,10 @@ export async function saveGoodRows(
   hooks: BatchHooks,
 ): Promise<void> {
   const save = await openSave(options, upsertKey("postgresSink", options));
-  const { connection, plan } = save;
+  const { plan } = save;
   const failed: [row: unknown, bad: BadRow][] = [];
 
-  async function writeAll(rows: readonly unknown[]): Promise<void> {
+  async function writeAll(connection: Connection, rows: readonly unknown[]): Promise<void> {
     const encoder = new CopyEncoder(plan, options.schema as ZodSchema | undefined, hooks.isTable);
     const lines = rows.map((row) => encoder.encode(row)).join("");
     await connection.query("SAVEPOINT part");
@@ -50,15 +50,15 @@ export async function saveGoodRows(
     await connection.query("RELEASE part");
   }
 
-  async function writePart(rows: readonly unknown[]): Promise<void> {
+  async function writePart(connection: Connection, rows: readonly unknown[]): Promise<void> {
     options.signal?.throwIfAborted();
     try {
-      if (rows.length > 0) await writeAll(rows);
+      if (rows.length > 0) await writeAll(connection, rows);
     } catch (error) {
       if (!VolleyError.is(error, "INVALID_DATA")) throw error;
       if (rows.length > 1) {
-        await writePart(rows.slice(0, rows.length >> 1));
-        return writePart(rows.slice(rows.length >> 1));
+        await writePart(connection, rows.slice(0, rows.length >> 1));
+        return writePart(connection, rows.slice(rows.length >> 1));
       }
       const bad: BadRow = [formatRow(rows[0]), error.message];
       hooks.onFailure(bad);
@@ -66,18 +66,21 @@ export async function saveGoodRows(
     }
   }
 
-  async function write(): Promise<void> {
+  async function write(connection: Connection): Promise<void> {
     // A deferred constraint would fail the commit, and not the part that breaks it.
     await connection.query("SET CONSTRAINTS ALL IMMEDIATE");
     const part: unknown[] = [];
     for await (const row of rdd.toLocalIterator({ signal: options.signal })) {
-      if (part.push(row) === PART_ROWS) await writePart(part.splice(0));
+      if (part.push(row) === PART_ROWS) await writePart(connection, part.splice(0));
     }
-    await writePart(part);
+    await writePart(connection, part);
     // The changes of a table have no order, and one may free the unique value that another needs.
     for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before;) {
       before = failed.length;
-      await writePart(failed.splice(0).map(([row]) => row));
+      await writePart(
+        connection,
+        failed.splice(0).map(([row]) => row),
+      );
     }
     await hooks.afterInsert?.(connection, plan);
     await hooks.beforeCommit(
@@ -88,7 +91,7 @@ export async function saveGoodRows(
   }
 
   try {
-    await commitRows(connection, plan, write, options, hooks.beforeInsert);
+    await commitRows(plan, write, options, hooks.beforeInsert);
   } finally {
     await closeSave(save, options.url);
   }

@@ -1,7 +1,7 @@
 import type { SaveResult } from "volley";
 import { type ActionOptions, type RDD, VolleyError } from "volley";
 import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
-import { isCredential, warnInProcess } from "volley/internal";
+import { warnInProcess } from "volley/internal";
 import { typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { commitRows, moveRows, rejectCascades, type SinkHooks } from "./commit.js";
@@ -10,7 +10,7 @@ import { requireStorableField } from "./format-values.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
 import { refuseRoundedRows } from "./rounded-rows.js";
 import { type SavePlan, stageRows } from "./save-task.js";
-import { createStagingTable, dropStagingTable, newStagingTable, TAG_COLUMN } from "./staging-table.js";
+import { createStagingTable, dropStagingTable, keepLease, newStagingTable, TAG_COLUMN } from "./staging-table.js";
 import { requireUniqueKey } from "./upsert.js";
 
 /**
@@ -63,13 +63,13 @@ export async function saveRows(
     const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
     const staging = declareFacts(mapBatchesAsync([rdd, plans], stage, { name }), { reads: "serializes" });
     const staged = await staging.collect({ signal: options.signal });
-    const { connection, plan } = await (opening as Promise<OpenSave>);
+    const { plan } = await (opening as Promise<OpenSave>);
     await refuseRoundedRows(rdd, plan, options, name);
-    const write = async () => {
+    const write = async (connection: Connection) => {
       await moveRows(connection, plan, staged);
       await afterInsert?.(connection, plan);
     };
-    await commitRows(connection, plan, write, options, beforeInsert);
+    await commitRows(plan, write, options, beforeInsert);
     return { rows: staged.reduce((sum, { count }) => sum + count, 0) };
   } finally {
     // If opening failed, the job has reported that, and there is nothing to remove.
@@ -81,10 +81,11 @@ export async function saveRows(
 }
 
 interface OpenSave {
-  readonly connection: Connection;
   readonly plan: SavePlan;
+  readonly endLease: () => void;
 }
 
+/** It keeps no connection, which would be idle while the tasks run, so that a server or a pooler might close it. */
 export async function openSave(
   { url, table, mode, schema, jsonText = [] }: SaveToPostgresOptions,
   key: readonly string[],
@@ -93,10 +94,7 @@ export async function openSave(
   const purpose = `write to table ${quoteName(table)}`;
   const connection = await Connection.open(url, purpose);
   try {
-    // The connection is idle while the tasks run. The setting exists since PostgreSQL 14.
-    await connection.query("SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'");
     const target = await findTable(connection, table);
-    connection.hidesRows = target.columns.some(({ name }) => isCredential(name) || /token$/i.test(name));
     const other = jsonText.find(
       (name) => !target.columns.some((one) => one.name === name && /^jsonb?$/.test(one.type)),
     );
@@ -109,10 +107,9 @@ export async function openSave(
     await createStagingTable(connection, staging, target);
     // An upsert runs one statement for each combination of missing fields, and sparse rows have many.
     if (mode === "upsert") await connection.query(`CREATE INDEX ON ${staging.schema}.${staging.name} (${TAG_COLUMN})`);
-    return { connection, plan: { purpose, target, staging, key, jsonText } };
-  } catch (error) {
+    return { plan: { purpose, target, staging, key, jsonText }, endLease: keepLease(url, staging) };
+  } finally {
     await connection.close();
-    throw error;
   }
 }
 
@@ -126,15 +123,15 @@ function requireStorableRows(schema: ZodSchema, table: Table): void {
   }
 }
 
-/** Uses a new connection, because the save's own may be lost or in a failed transaction. */
-export async function closeSave({ connection, plan: { staging } }: OpenSave, url: string): Promise<void> {
-  await connection.close();
+/** Uses a new connection, because that of the commit may be lost or in a failed transaction. */
+export async function closeSave({ plan: { staging }, endLease }: OpenSave, url: string): Promise<void> {
+  endLease();
   let cleaner: Connection | undefined;
   try {
     cleaner = await Connection.open(url, `drop the staging table ${staging.schema}.${staging.name}`);
     await dropStagingTable(cleaner, staging);
   } catch (error) {
-    warnInProcess("CLEANUP_FAILED", `${(error as Error).message}. The next save to that schema will drop it`);
+    warnInProcess("CLEANUP_FAILED", `${(error as Error).message}. A later save to that schema will drop it`);
   } finally {
     await cleaner?.close();
   }

@@ -517,7 +517,7 @@ describe("writing", () => {
     expect([wasCut, await summary(table)]).toEqual([true, "4|4|-1"]);
   });
 
-  it("leaves the table unchanged if the driver is killed, and the next save cleans up", async () => {
+  it("leaves the table unchanged if the driver is killed, and a save cleans up after its lease", async () => {
     const [table, directory] = [await newTable(), temporaryDirectory()];
     const script = `
       import { VolleyContext } from ${JSON.stringify(PACKAGE_ENTRY)};
@@ -532,7 +532,15 @@ describe("writing", () => {
     victim.stderr.pipe(process.stderr, { end: false });
     expect(await once(victim, "close")).toEqual([null, "SIGKILL"]);
     expect([await summary(table), await stagingTables()]).toEqual(["1|1|-1", "1"]);
-    await expect.poll(() => sql("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'"), POLL).toBe("0");
+    const staging = await sql("SELECT tablename FROM pg_tables WHERE tablename LIKE 'volley%'");
+    await expect
+      .poll(() => sql(`SELECT count(*) FROM pg_locks WHERE relation = '${staging}'::regclass`), POLL)
+      .toBe("0");
+    // The second table is one that 0.1.0 has left.
+    await sql("CREATE TABLE volley_staging_0123456789abcdef ()");
+    await saveToPostgres(numbers(1, 1), { url, table });
+    expect(await sql("SELECT tablename FROM pg_tables WHERE tablename LIKE 'volley%'")).toBe(staging);
+    await sql(`COMMENT ON TABLE ${staging} IS 'Leased until 1000'`);
     await saveToPostgres(numbers(1, 1), { url, table });
   });
 });

@@ -1,5 +1,6 @@
 /** One job on a real PostgreSQL server. postgres.long.test.ts has the details and the faults. */
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { VolleyContext } from "volley";
@@ -138,11 +139,18 @@ it("uses TLS once the server offers it, unless the URL says otherwise", { timeou
   expect(await isEncrypted()).toBe(false);
 
   // The server writes these files itself, because it insists on owning its key.
-  const { key, cert } = new Authority("test").issue({ names: ["localhost"] });
+  const authority = new Authority("test");
+  const { key, cert } = authority.issue({ names: ["localhost", "127.0.0.1"] });
   for (const [name, pem] of Object.entries({ "server.key": key, "server.crt": cert }))
     await sql(`COPY (SELECT unnest(string_to_array('${pem}', chr(10)))) TO PROGRAM 'umask 077; cat > ${name}'`);
   await sql("ALTER SYSTEM SET ssl = on");
   await sql("SELECT pg_reload_conf()");
   await expect.poll(() => sql("SHOW ssl")).toBe("on");
   expect([await isEncrypted(), await isEncrypted("?sslmode=disable")]).toEqual([true, false]);
+
+  await expect(isEncrypted("?sslmode=require")).rejects.toThrow(/sslrootcert=.*sslmode=no-verify/);
+  const authorityFile = join(temporaryDirectory(), "authority.pem");
+  writeFileSync(authorityFile, authority.cert);
+  for (const advised of ["?sslmode=no-verify", `?sslmode=require&sslrootcert=${authorityFile}`])
+    expect(await isEncrypted(advised)).toBe(true);
 });
