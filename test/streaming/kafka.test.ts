@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { kafkaSink, kafkaSource, memorySink, readStream } from "volley/streaming";
 import { INSTALL_TIMEOUT_MS } from "../kit/install.ts";
 import { type Broker, startBroker } from "./kafka/broker.ts";
+import { olderBroker } from "./kafka/older-broker.ts";
 import { AVAILABLE_NOW, sharedContext, temporaryDirectories } from "./kit.ts";
 
 const context = sharedContext({ maxTaskAttempts: 1 });
@@ -41,4 +42,22 @@ it("reads the codecs of Java's producer, and copies headers", async () => {
     .dropDuplicatesWithinWatermark(Number)
     .writeStream({ sink: memorySink() });
   await expect(query.awaitTermination()).rejects.toMatchObject({ code: "WATERMARK_MIXES_PARTITIONS" });
+});
+
+it("copies a topic with the lowest versions of all requests, and names one that is lower still", async () => {
+  for (const topic of ["old", "new"]) await broker.run("create", topic);
+  await broker.run("produce", "old", "gzip", 0, 0, 10);
+  const lowest = { 0: 7, 1: 12, 2: 4, 3: 10, 8: 7, 9: 7, 10: 2, 22: 2, 24: 1, 25: 1, 26: 1, 28: 3 };
+  const copy = async (bootstrapServers: string) => {
+    const source = kafkaSource({ bootstrapServers, subscribe: "old", startingOffsets: "earliest", groupId: "old" });
+    const sink = kafkaSink({ bootstrapServers, topic: "new", transactionalId: "older" });
+    const options = { sink, checkpointLocation: newDirectory(), trigger: AVAILABLE_NOW };
+    await (await readStream(context(), source).writeStream(options)).awaitTermination();
+  };
+  const tooOld = await olderBroker(broker.address, { ...lowest, 3: 8 });
+  await expect(copy(tooOld.address)).rejects.toThrow(/10 to 12 of the request metadata.*to 8$/m);
+  const { address, usedKeys } = await olderBroker(broker.address, lowest);
+  await copy(address);
+  expect(await broker.run("read", "new", "read_committed")).toHaveLength(10);
+  expect([...usedKeys]).toEqual(expect.arrayContaining(Object.keys(lowest).map(Number)));
 });

@@ -1,7 +1,6 @@
 /**
  * Connections to the brokers of one cluster. It uses the connections and requests of the optional peer, but not its
- * clients: they keep asking a broker that hangs, and choose request versions that only brokers may send. The versions
- * here need Kafka 3.1.
+ * clients: they keep asking a broker that hangs, and choose request versions that only brokers may send.
  */
 
 import { isIP } from "node:net";
@@ -12,6 +11,7 @@ import { requirePeer } from "volley/extend";
 import { INT32_MAX } from "volley/internal";
 import type { Cluster } from "./connection-options.js";
 import { isTransient, missingAcl, protocolErrorsOf, unknownTopic } from "./failures.js";
+import { askVersions, type RequestFinder } from "./request-versions.js";
 
 export const READ_UNCOMMITTED = 0;
 export const READ_COMMITTED = 1;
@@ -55,7 +55,7 @@ export interface Throttled {
   readonly throttleTimeMs: number;
 }
 
-type Request<T> = (connection: Kafka.Connection, kafka: typeof Kafka) => Promise<T>;
+type Request<T> = (connection: Kafka.Connection, find: RequestFinder) => Promise<T>;
 
 export class KafkaClient {
   /** The number of requests that have failed. */
@@ -63,7 +63,7 @@ export class KafkaClient {
   readonly #cluster: Cluster;
   /** The bootstrap servers and the discovered brokers. One that fails moves to the end. */
   #addresses: string[];
-  readonly #addressToConnection = new Map<string, { connection: Kafka.Connection; opened: Promise<void> }>();
+  readonly #addressToConnection = new Map<string, { connection: Kafka.Connection; opened: Promise<RequestFinder> }>();
   readonly #nameToTopic = new Map<string, Topic>();
   /** The topics whose leaders are still believed. */
   readonly #freshTopics = new Set<string>();
@@ -134,8 +134,8 @@ export class KafkaClient {
   async coordinator(type: keyof typeof COORDINATOR_TYPES, key: string, acls: Acls): Promise<string> {
     const known = this.#keyToCoordinator.get(`${type} ${key}`);
     if (known !== undefined) return known;
-    const { coordinators } = await this.#askAny(acls, (connection, { findCoordinatorV4 }) =>
-      findCoordinatorV4.api.async(connection, COORDINATOR_TYPES[type], [key]),
+    const { coordinators } = await this.#askAny(acls, (connection, find) =>
+      find("findCoordinator").api.async(connection, COORDINATOR_TYPES[type], [key]),
     );
     const address = addressOf(coordinators[0]!);
     this.#keyToCoordinator.set(`${type} ${key}`, address);
@@ -148,14 +148,10 @@ export class KafkaClient {
     this.#disconnectAll();
   }
 
-  async #describe(
-    names: readonly string[],
-    connection: Kafka.Connection,
-    { metadataV12 }: typeof Kafka,
-  ): Promise<Throttled> {
+  async #describe(names: readonly string[], connection: Kafka.Connection, find: RequestFinder): Promise<Throttled> {
     // A response with an error for one topic or partition still describes the others.
-    const { brokers, topics, throttleTimeMs } = await metadataV12.api
-      .async(connection, [...names], false, false)
+    const { brokers, topics, throttleTimeMs } = await find("metadata")
+      .api.async(connection, [...names], false, false)
       .catch(responseOf<Kafka.metadataV12.MetadataResponse>);
     const idToAddress = new Map(brokers.map((broker) => [broker.nodeId, addressOf(broker)]));
     const discovered = [...idToAddress.values()];
@@ -219,7 +215,7 @@ export class KafkaClient {
       }, 1000);
     });
     try {
-      const response = await Promise.race([opened.then(() => request(connection, loadKafka())), silence]);
+      const response = await Promise.race([opened.then((find) => request(connection, find)), silence]);
       this.#noteThrottle(address, response);
       return response;
     } catch (error) {
@@ -272,7 +268,8 @@ export class KafkaClient {
       }),
       ...(sasl && { sasl }),
     });
-    const entry = { connection, opened: connection.connect(host, Number(port)) as Promise<void> };
+    const connected = connection.connect(host, Number(port)) as Promise<void>;
+    const entry = { connection, opened: connected.then(() => askVersions(loadKafka(), connection)) };
     // A request keeps the process alive by its watchdog, and an idle connection must not.
     connection.socket?.unref();
     const forget = () => this.#disconnect(address, connection);

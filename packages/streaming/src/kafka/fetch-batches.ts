@@ -9,6 +9,7 @@ import type { Connection, Reader } from "@platformatic/kafka";
 import { VolleyError } from "volley";
 import { type KafkaClient, loadKafka, READ_COMMITTED } from "./client.js";
 import { committedBatches } from "./committed-batches.js";
+import type { RequestFinder } from "./request-versions.js";
 
 const FETCH_BYTES = 4 << 20;
 /** A broker refuses a whole fetch that would exceed the quota, so smaller ones use more of it. This is the size of Java's. */
@@ -55,8 +56,8 @@ export async function fetchBatches(client: KafkaClient, position: FetchPosition)
   const acls = { TOPIC: `Read on the topic "${position.topic}"` };
   for (;;) {
     const maxBytes = client.hasQuota ? FETCH_BYTES_UNDER_QUOTA : FETCH_BYTES;
-    const { partition } = await client.send(position.leader, acls, (connection) =>
-      sendFetch(connection, position, maxBytes),
+    const { partition } = await client.send(position.leader, acls, (connection, find) =>
+      sendFetch(connection, find, position, maxBytes),
     );
     // The client waits for the throttle time before it sends the next request.
     if (partition === undefined) continue;
@@ -68,8 +69,14 @@ export async function fetchBatches(client: KafkaClient, position: FetchPosition)
 }
 
 /** Over a quota, the response has a throttle time and no partition (KIP-219). */
-async function sendFetch(connection: Connection, { topicId, partition, offset }: FetchPosition, maxBytes: number) {
-  const { createRequest, api } = loadKafka().fetchV13;
+async function sendFetch(
+  connection: Connection,
+  find: RequestFinder,
+  { topic, topicId, partition, offset }: FetchPosition,
+  maxBytes: number,
+) {
+  const { createRequest, api } = find("fetch");
+  const isByName = api.version < 13;
   const wanted = {
     partition,
     fetchOffset: BigInt(offset),
@@ -77,11 +84,11 @@ async function sendFetch(connection: Connection, { topicId, partition, offset }:
     currentLeaderEpoch: -1,
     lastFetchedEpoch: -1,
   };
-  const topics = [{ topicId, partitions: [wanted] }];
+  const topics = [{ topicId: isByName ? topic : topicId, partitions: [wanted] }];
   // The session id 0 and the epoch -1 ask for a fetch without a session.
   const payload = () => createRequest(FETCH_WAIT_MS, 1, maxBytes, READ_COMMITTED, 0, -1, topics, [], "");
   const response = await new Promise<ReturnType<typeof readResponse>>((resolve, reject) => {
-    const parse = (_id: number, _key: number, _version: number, reader: Reader) => readResponse(reader);
+    const parse = (_id: number, _key: number, _version: number, reader: Reader) => readResponse(reader, isByName);
     connection.send(api.key, api.version, payload, parse, true, true, (error, answer) =>
       error ? reject(error) : resolve(answer!),
     );
@@ -93,10 +100,10 @@ async function sendFetch(connection: Connection, { topicId, partition, offset }:
   return response;
 }
 
-function readResponse(reader: Reader) {
+function readResponse(reader: Reader, isByName: boolean) {
   const throttleTimeMs = reader.readInt32();
   const errorCode = reader.readInt16();
-  const readTopic = () => reader.skip(16).readArray(readPartition);
+  const readTopic = () => reader.skip(isByName ? reader.readUnsignedVarInt() - 1 : 16).readArray(readPartition);
   // Skips the session id.
   const [partition] = reader.skip(4).readArray(readTopic).flat();
   return { throttleTimeMs, errorCode, partition };

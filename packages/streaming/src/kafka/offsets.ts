@@ -1,5 +1,6 @@
 /** Requests for the offsets of partitions and of consumer groups. */
 
+import type { offsetFetchV7 } from "@platformatic/kafka";
 import { type KafkaClient, READ_COMMITTED, READ_UNCOMMITTED } from "./client.js";
 import type { TopicOffsets } from "./offset-ranges.js";
 
@@ -35,8 +36,8 @@ export async function listOffsets(
         .map((currentLeaderEpoch, partitionIndex) => ({ partitionIndex, currentLeaderEpoch, timestamp: BigInt(time) }))
         .filter(({ partitionIndex }) => leaders[partitionIndex] === leader),
     }));
-    const response = await client.send(leader, { TOPIC: `Describe on ${describeTopics(names)}` }, (connection, kafka) =>
-      kafka.listOffsetsV7.api.async(
+    const response = await client.send(leader, { TOPIC: `Describe on ${describeTopics(names)}` }, (connection, find) =>
+      find("listOffsets").api.async(
         connection,
         -1,
         isolation,
@@ -75,11 +76,13 @@ export async function fetchGroupOffsets(
     name,
     partitionIndexes: Array.from({ length }, (_, index) => index),
   }));
-  const { groups } = await client.send(await client.coordinator("group", groupId, acls), acls, (connection, kafka) =>
-    kafka.offsetFetchV8.api.async(connection, [{ groupId, topics, memberEpoch: -1 }], isStable),
+  const response = await client.send(await client.coordinator("group", groupId, acls), acls, (connection, find) =>
+    find("offsetFetch").api.async(connection, [{ groupId, topics, memberEpoch: -1 }], isStable),
   );
+  // Before version 8, a response is about one group.
+  const answered = (response.groups[0] ?? (response as unknown as offsetFetchV7.OffsetFetchResponse)).topics;
   return (topic, partition) => {
-    const partitions = groups[0]?.topics.find(({ name }) => name === topic)?.partitions;
+    const partitions = answered.find(({ name }) => name === topic)?.partitions;
     const found = partitions?.find(({ partitionIndex }) => partitionIndex === partition);
     return { offset: found?.committedOffset ?? -1n, metadata: found?.metadata ?? "" };
   };
@@ -97,8 +100,8 @@ export async function commitGroupOffsets(client: KafkaClient, groupId: string, o
       committedMetadata: "",
     })),
   }));
-  await client.send(await client.coordinator("group", groupId, acls), acls, (connection, kafka) =>
-    kafka.offsetCommitV8.api.async(connection, groupId, -1, "", null, topics),
+  await client.send(await client.coordinator("group", groupId, acls), acls, (connection, find) =>
+    find("offsetCommit").api.async(connection, groupId, -1, "", null, topics),
   );
 }
 

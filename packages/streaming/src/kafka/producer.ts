@@ -51,8 +51,8 @@ export class Producer {
   async begin(): Promise<void> {
     const { transactionalId, groupId, topic } = this.#settings;
     const addGroup = () =>
-      this.#askCoordinator((connection, kafka) =>
-        kafka.addOffsetsToTxnV3.api.async(connection, transactionalId, this.#id, this.#epoch, groupId),
+      this.#askCoordinator((connection, find) =>
+        find("addOffsetsToTxn").api.async(connection, transactionalId, this.#id, this.#epoch, groupId),
       );
     this.#transactionPartitions.clear();
     const topicId = (await this.#client.topics([topic]))[0]!.id;
@@ -62,8 +62,8 @@ export class Producer {
       // Another slot has written this partition of a batch since.
       if (!protocolErrorsOf(error).some((id) => FENCED_ERRORS.includes(id))) throw error;
     }
-    const identity = await this.#askCoordinator((connection, kafka) =>
-      kafka.initProducerIdV4.api.async(connection, transactionalId, TRANSACTION_TIMEOUT_MS, -1n, -1),
+    const identity = await this.#askCoordinator((connection, find) =>
+      find("initProducerId").api.async(connection, transactionalId, TRANSACTION_TIMEOUT_MS, -1n, -1),
     );
     this.#id = identity.producerId;
     this.#epoch = identity.producerEpoch;
@@ -80,8 +80,8 @@ export class Producer {
     if (partitions.length > 0) {
       const transaction = { transactionalId, producerId: this.#id, producerEpoch: this.#epoch, verifyOnly: false };
       // Later versions are for brokers, and need a permission on the cluster.
-      await this.#askCoordinator((connection, kafka) =>
-        kafka.addPartitionsToTxnV3.api.async(connection, [{ ...transaction, topics: [{ name: topic, partitions }] }]),
+      await this.#askCoordinator((connection, find) =>
+        find("addPartitionsToTxn").api.async(connection, [{ ...transaction, topics: [{ name: topic, partitions }] }]),
       );
       for (const partition of partitions) this.#transactionPartitions.add(partition);
     }
@@ -106,8 +106,8 @@ export class Producer {
       { partitionIndex: 0, committedOffset: offset, committedLeaderEpoch: -1, committedMetadata: metadata },
     ];
     // A commit from outside the group has no generation and no member.
-    await this.#client.send(await this.#client.coordinator("group", groupId, acls), acls, (connection, kafka) =>
-      kafka.txnOffsetCommitV3.api.async(connection, transactionalId, groupId, this.#id, this.#epoch, -1, "", null, [
+    await this.#client.send(await this.#client.coordinator("group", groupId, acls), acls, (connection, find) =>
+      find("txnOffsetCommit").api.async(connection, transactionalId, groupId, this.#id, this.#epoch, -1, "", null, [
         { name: topic, partitions },
       ]),
     );
@@ -115,15 +115,15 @@ export class Producer {
   }
 
   async end(commits: boolean): Promise<void> {
-    await this.#askCoordinator((connection, kafka) =>
-      kafka.endTxnV3.api.async(connection, this.#settings.transactionalId, this.#id, this.#epoch, commits),
+    await this.#askCoordinator((connection, find) =>
+      find("endTxn").api.async(connection, this.#settings.transactionalId, this.#id, this.#epoch, commits),
     );
   }
 
   /** A batch that is too large is not appended and uses no sequence numbers, so its halves can follow it. */
   async #produce(leader: string | undefined, messages: Message[], compression: Compression): Promise<Message[]> {
     const { transactionalId, topic } = this.#settings;
-    const { Writer, produceV9 } = loadKafka();
+    const { Writer } = loadKafka();
     const partitionToMessages = new Map<number, Message[]>();
     for (const message of messages) {
       if (partitionToMessages.get(message.partition!)?.push(message) === undefined)
@@ -134,22 +134,30 @@ export class Producer {
       const firstSequence = this.#partitionToSequence.get(partition) ?? 0;
       return { partition, bytes: encodeBatch(own, compression, { ...identity, firstSequence }) };
     });
-    const payload = () =>
-      Writer.create()
-        .appendString(transactionalId)
+    const payload = (isCompact: boolean) => {
+      const writer = Writer.create().appendString(transactionalId, isCompact);
+      const addBatch = (_: unknown, { partition, bytes }: (typeof batches)[number]) =>
+        writer.appendInt32(partition).appendBytes(bytes, isCompact);
+      const addTopic = () => writer.appendString(topic, isCompact).appendArray(batches, addBatch, isCompact, isCompact);
+      writer
         .appendInt16(ALL_REPLICAS)
         .appendInt32(PRODUCE_TIMEOUT_MS)
-        .appendArray([topic], (writer, name) =>
-          writer
-            .appendString(name)
-            .appendArray(batches, (_, { partition, bytes }) => writer.appendInt32(partition).appendBytes(bytes)),
-        )
-        .appendTaggedFields();
-    const response = await this.#client.send(leader, this.#acls, (connection) =>
+        .appendArray([topic], addTopic, isCompact, isCompact);
+      return isCompact ? writer.appendTaggedFields() : writer;
+    };
+    const response = await this.#client.send(leader, this.#acls, (connection, find) =>
       new Promise<Kafka.produceV9.ProduceResponse>((resolve, reject) => {
-        const { api, parseResponse } = produceV9;
-        connection.send(api.key, api.version, payload, parseResponse, true, true, (error, answer) =>
-          error ? reject(error) : resolve(answer!),
+        const { api, parseResponse } = find("produce");
+        // Version 9 has shorter lengths, and tagged fields.
+        const isCompact = api.version >= 9;
+        connection.send(
+          api.key,
+          api.version,
+          () => payload(isCompact),
+          parseResponse,
+          isCompact,
+          isCompact,
+          (error, answer) => (error ? reject(error) : resolve(answer!)),
         );
       }).catch((error: unknown) => {
         if (!protocolErrorsOf(error).every((id) => TOO_LARGE_ERRORS.includes(id))) throw error;
