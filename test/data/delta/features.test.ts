@@ -106,6 +106,18 @@ describe.each<[string, (table: string, options?: DeltaLogOptions) => Promise<unk
     expect(await read(table)).toEqual([...values, null].map((v) => ({ v })));
   });
 
+  it("reads shredded variants", async () => {
+    const part = "{value: null::blob, typed_value: 7::bigint}";
+    const select = `{metadata: from_hex('010100036b6579'), value: null::blob, typed_value: {key: ${part}}} v`;
+    const tableOf = (select: string) =>
+      writeTable(features("variantType", "variantShredding"), [field("v", "variant")], [{ select }]);
+    // DuckDB shreds what it writes.
+    expect(await read(await tableOf("{key: 1.5::double}::variant v"))).toEqual([{ v: { key: 1.5 } }]);
+    const unmarked = read(await tableOf(select));
+    if (api === "read.delta") await expect(unmarked).rejects.toThrow("Read the table with deltaTable");
+    else expect(await unmarked).toEqual([{ v: { key: 7 } }]);
+  });
+
   it("finds a version by the time that its commit records, or else by that of its file", async () => {
     const times = [
       { modifiedMs: 1000 },

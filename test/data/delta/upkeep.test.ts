@@ -6,6 +6,7 @@ import { expect, it } from "vitest";
 import { DeltaTable, SqlSession } from "volley/sql";
 import { deltaSink, memorySink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
+import { warningsOf, warningWith } from "../../kit/warnings.ts";
 import { failureOf, startFixture } from "../formats/kit.ts";
 import { actionsOf, plainRows, writeCommit } from "./kit.ts";
 
@@ -103,6 +104,31 @@ it("removes only the log that has expired and that an expired checkpoint covers"
   expect(await vc.deltaTable(path, { version: 5 }).count()).toBe(4);
   const checkpoint = await vc.parquetFile(join(path, "_delta_log", logOf(path)[0]!)).collect();
   expect(checkpoint.flatMap(({ txn }) => txn ?? [])).toMatchObject([{ appId: "query" }]);
+});
+
+it("removes the log before a dropped feature only all at once", async () => {
+  const path = newPath();
+  await append(path, { id: 0 });
+  const { metaData } = actionsOf(path, 0).find((action) => action.metaData)!;
+  const configuration = { "delta.checkpointInterval": "2", "delta.requireCheckpointProtectionBeforeVersion": "4" };
+  const protocol = { minReaderVersion: 1, minWriterVersion: 7, writerFeatures: ["checkpointProtection"] };
+  writeCommit(path, 1, [{ protocol }, { metaData: { ...metaData, configuration } }]);
+  const oldestAfter = async (...ids: number[]) => {
+    for (const id of ids) {
+      for (const name of logOf(path)) utimesSync(join(path, "_delta_log", name), 1, 1);
+      await append(path, { id });
+    }
+    return Number.parseInt(logOf(path)[0]!, 10);
+  };
+  expect([await oldestAfter(2, 3, 4), await oldestAfter(5, 6)]).toEqual([0, 4]);
+  expect(await vc.deltaTable(path).count()).toBe(6);
+});
+
+it("says once that a name gives a new table column mapping", async () => {
+  const warnings = warningsOf(vc);
+  const path = newPath();
+  for (const id of [1, 2]) await append(path, { "Order Date": id });
+  expect(warnings).toEqual([warningWith("COLUMN_MAPPING_ENABLED", '"Order Date"')]);
 });
 
 it("sees new commits and a replaced table, and looks up only the files that it reads", async () => {

@@ -83,6 +83,7 @@ export const WARNINGS = {
   DIRECTORY_DIFFERS: { kind: "error", doc: "A `key=value` directory would replace other values that its files have for that column. Read the directory itself, or lower this error to take its value." },
   FILES_SKIPPED: { kind: "advice", doc: "Hidden files, subdirectories or copies of earlier files are not read. To read them, change the pattern or their names." },
   FILES_LEFT_OUT: { kind: "error", doc: "A pattern matches data whose name begins with `_`, or only subdirectories have files. State `includeHidden`, or end the path with `/**/*`." },
+  COLUMN_MAPPING_ENABLED: { kind: "advice", doc: "A name such as `Order Date` gives a new Delta table column mapping, which Polars cannot read. Rename the column, or keep the name." },
   SAVE_SKIPPED: { kind: "advice", doc: "The table already has the `idempotencyKey` of a save. Give new rows another key." },
   PERMISSIONS_CHANGED: { kind: "advice", doc: "A save may not keep the group or the access control list of its target. Set them on the parent directory." },
   SEQUENCE_NOT_ADVANCED: { kind: "advice", doc: "Later inserts may repeat the saved values of a column. Grant SELECT and UPDATE on its sequence." },

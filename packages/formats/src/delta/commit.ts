@@ -18,6 +18,7 @@ import {
 import { checkEarlierCommits, createCommit } from "./commit-loop.js";
 import { type Footprint, readsOfTable, recordOwnCommit } from "./conflicts.js";
 import type { FileAction } from "./log-actions.js";
+import { nameThatNeedsMapping } from "./metadata-rules.js";
 import { currentVersion, type DeltaTarget, OF_ALL_ROWS, openDelta, tableExists } from "./open-delta.js";
 import { loggedValues } from "./partition-values.js";
 import { type DeltaPlan, planOf } from "./plan-table.js";
@@ -155,6 +156,13 @@ function changesOnlyFiles({ target, definition }: DeltaPlan): boolean {
 
 async function finish({ target, definition }: DeltaPlan, version: number | undefined): Promise<DeltaCommit> {
   if (version === undefined) return currentVersion(target);
+  const name = target.state === undefined ? nameThatNeedsMapping(definition.columns) : undefined;
+  if (name !== undefined) {
+    const message =
+      `the name ${JSON.stringify(name)} gives the new table ${target.table.path} column mapping, which Spark reads, but Polars does not. ` +
+      'For such readers, create the table with names that have no space and none of ,;{}()=. To keep the name, set warnings: { COLUMN_MAPPING_ENABLED: "ignore" }';
+    postEvent(target.call.context, { kind: "warning", code: "COLUMN_MAPPING_ENABLED", message });
+  }
   await checkpointIfDue(target.table, definition, version);
   return { version };
 }

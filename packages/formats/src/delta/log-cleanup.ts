@@ -3,7 +3,7 @@
 import { fileSystem } from "volley/extend";
 import { completeCheckpoints } from "./log-segment.js";
 import { LOG_DIRECTORY, logName, type TableAccess, type TableLog } from "./table-log.js";
-import { isEnabled, LOG_RETENTION_PROPERTY, logRetentionMs } from "./table-properties.js";
+import { integerProperty, isEnabled, LOG_RETENTION_PROPERTY, logRetentionMs } from "./table-properties.js";
 import { findLogFile } from "./table-state.js";
 
 /** Files are removed in steps of this many, the oldest first, so that what an interruption leaves has few gaps. */
@@ -28,8 +28,13 @@ export async function removeExpiredLog(table: TableAccess, latest: TableLog, lis
     if ((await isYoung(`${LOG_DIRECTORY}/${name}`)) || (await isYoung(logName(version)))) break;
     firstKept = version;
   }
+  // Under the feature checkpointProtection, the versions before a dropped feature go all at once, the commits first.
+  const protectedBefore = integerProperty(latest, "delta.requireCheckpointProtectionBeforeVersion", 0);
+  if (firstKept < protectedBefore) return;
   // Besides commits and checkpoints, other engines write checksums and compacted commits, and Hadoop hides its own checksums.
   const expired = listed.filter((name) => Number(/^\.?(\d{20})\./.exec(name)?.[1]) < firstKept);
+  if (protectedBefore > 0)
+    expired.sort((a, b) => Number(a.includes(".checkpoint.")) - Number(b.includes(".checkpoint.")));
   const files = fileSystem(table.context);
   const log = files.directory(`${table.path}/${LOG_DIRECTORY}`);
   for (let start = 0; start < expired.length; start += FILES_PER_STEP)

@@ -17,10 +17,11 @@ const READER_FEATURES = [
   "typeWidening",
   "v2Checkpoint",
   "vacuumProtocolCheck",
+  "variantShredding",
   "variantType",
 ];
 /** The names that tables got before these features were final. */
-const PREVIEW_FEATURES = ["typeWidening-preview", "variantType-preview"];
+const PREVIEW_FEATURES = ["typeWidening-preview", "variantShredding-preview", "variantType-preview"];
 
 /** Throws FILE_UNSUPPORTED if the table needs a reader version or a feature that is not implemented. */
 export function requireReadable(table: string, { minReaderVersion, readerFeatures }: Protocol): void {

@@ -15,11 +15,13 @@ export const DROPPED_FEATURE = "volleyDroppedTable";
 const MANIFEST_PROPERTY = "delta.compatibility.symlinkFormatManifest.enabled";
 
 const HONORED = `appendOnly changeDataFeed columnMapping deletionVectors domainMetadata inCommitTimestamp timestampNtz
-  checkConstraints clustering typeWidening typeWidening-preview v2Checkpoint vacuumProtocolCheck`.split(/\s+/);
+  checkConstraints checkpointProtection clustering typeWidening typeWidening-preview v2Checkpoint vacuumProtocolCheck`.split(
+  /\s+/,
+);
 
 /** A protocol may list these although nothing uses them. `requireWritable` looks for their uses instead. */
-const REFUSED_IN_USE =
-  "invariants generatedColumns identityColumns allowColumnDefaults variantType variantType-preview".split(" ");
+const REFUSED_IN_USE = `invariants generatedColumns identityColumns allowColumnDefaults variantType variantType-preview
+  variantShredding variantShredding-preview`.split(/\s+/);
 
 /** The beginnings of the keys in a field's metadata, with the feature that each belongs to. */
 const FIELD_FEATURES = Object.entries({

@@ -143,8 +143,12 @@ function tableValue(sql: string, stored: SqlType, type: TableType, names: NamesB
     return `CASE WHEN ${sql} IS NOT NULL THEN struct_pack(${fields.map(({ item }) => item).join(", ")}) END`;
   }
   // Older versions of Spark store a variant as a plain struct of its two encoded parts.
-  if (type.kind === "primitive" && type.name === "variant" && stored.id === "STRUCT")
+  if (type.kind === "primitive" && type.name === "variant" && stored.id === "STRUCT") {
+    // DuckDB joins the parts of a shredded variant only if the file has the annotation.
+    if (stored.children.some(({ name }) => name === "typed_value"))
+      return "error('a file has a shredded variant that Parquet does not mark as VARIANT. Read the table with deltaTable')";
     return `variant_bytes_to_variant(struct_extract(${sql}, 'metadata') || struct_extract(${sql}, 'value'))`;
+  }
   // Some writers leave out the annotation of a string.
   if (type.kind === "primitive" && type.name === "string" && stored.id === "BLOB") return `decode(${sql})`;
   // Spark's INT96 has no mark of UTC, so a cast between the two kinds of timestamps would apply the session's zone.
