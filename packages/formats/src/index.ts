@@ -135,6 +135,8 @@ export { isPartFile, type OpenRange, openRange, restOfFile } from "./read/open-r
 /** @internal */
 export { RECORD_BYTES_MAX, RECORD_TOO_LONG } from "./read/text-window.js";
 /** @internal */
+export { refuseWebPages } from "./read/web-pages.js";
+/** @internal */
 export {
   type CheckedRecords,
   readDelta,

@@ -64,6 +64,7 @@ import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
 import { BadRecords } from "./read/bad-records.js";
 import type { SampleCall } from "./read/file-start.js";
+import { refuseWebPages } from "./read/web-pages.js";
 import { findingsOfFile } from "./scan/findings.js";
 import {
   findReference,
@@ -221,6 +222,7 @@ function recordSource(
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input, { includeHidden });
     if (!("files" in input))
       declareListings(rows, [{ paths: input, subdirectories: "partitions", includeHidden, files: listed }]);
+    if (format === "csv" && !("files" in input)) await refuseWebPages(context, listed);
     listed = withEncoding(listed, settings);
     const minPartitions = minPartitionsFor(
       listed.reduce((sum, { size }) => sum + size, 0),

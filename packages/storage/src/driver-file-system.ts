@@ -57,13 +57,21 @@ export class DriverFileSystem implements FileSystem {
   readonly #stores: Stores;
   readonly #grants: FileGrants | undefined;
   readonly #waits: Omit<WaitTools, "checkCancelled">;
+  readonly #downloads: (() => string) | undefined;
   readonly #warnedPatterns = new Set<string>();
   readonly #warnOnce = (pattern: string, message: string, code: WarningCode): void => {
     if (!this.#warnedPatterns.has(`${code} ${pattern}`)) this.#waits.warn?.(code, message);
     this.#warnedPatterns.add(`${code} ${pattern}`);
   };
 
-  constructor(stores: Stores, grants?: FileGrants, waits: Omit<WaitTools, "checkCancelled"> = {}) {
+  /** `localDirectory` returns a directory that is removed with the context. */
+  constructor(
+    stores: Stores,
+    grants?: FileGrants,
+    waits: Omit<WaitTools, "checkCancelled"> = {},
+    localDirectory?: () => string,
+  ) {
+    this.#downloads = localDirectory;
     this.#waits = waits;
     this.#grants = grants;
     this.#stores = stores;
@@ -74,7 +82,16 @@ export class DriverFileSystem implements FileSystem {
     const files = await this.#list((cloud) =>
       findFiles(
         [paths].flat().map(pathText),
-        { subdirectories, raw, includeHidden, isUnchecked, isStream, onSkipped, warn: this.#warnOnce },
+        {
+          subdirectories,
+          raw,
+          includeHidden,
+          isUnchecked,
+          isStream,
+          onSkipped,
+          warn: this.#warnOnce,
+          downloads: this.#downloads,
+        },
         localFileStore,
         cloud,
       ),
@@ -129,21 +146,22 @@ export class DriverFileSystem implements FileSystem {
 
   /** Lists one of the paths of a listing again, as it is now. */
   listAgain(path: string, { subdirectories, includeHidden }: InputListing): Promise<InputFile[]> {
-    const options = { subdirectories, includeHidden, raw: true, isUnchecked: true };
+    const options = { subdirectories, includeHidden, raw: true, isUnchecked: true, downloads: this.#downloads };
     return findFiles([path], options, localFileStore, new CloudListing(this.#stores.cloud));
   }
 
   /** Lists files for the core's own sources, and returns their splits grouped by partition. */
   async listSplits(paths: readonly string[], options: ListOptions): Promise<readonly (readonly FileSplit[])[]> {
     const partitions = await this.#list((cloud) =>
-      listFiles(paths, { ...options, warn: this.#warnOnce }, localFileStore, cloud),
+      listFiles(paths, { ...options, warn: this.#warnOnce, downloads: this.#downloads }, localFileStore, cloud),
     );
     return partitions.map((splits) => splits.map((split) => this.#signed("input", split)));
   }
 
   async readRange(file: InputFile, start: number, length: number): Promise<Uint8Array> {
     const available = lengthInFile(file, start, length);
-    return available === 0 ? new Uint8Array(0) : this.#stores.readerOf(file.path).readRange(file, start, available);
+    const stored = { ...file, ...file.copy };
+    return available === 0 ? new Uint8Array(0) : this.#stores.readerOf(stored.path).readRange(stored, start, available);
   }
 
   directory(location: string | URL): StorageDirectory {
@@ -197,7 +215,8 @@ export class DriverFileSystem implements FileSystem {
     return removeTableFiles(this.#stores.storeOf(path), path, names, nameToVersion);
   }
 
-  #signed<T extends Pick<InputFile, "path" | "version" | "credentialsId">>(kind: PathKind, target: T): T {
+  #signed<T extends Pick<InputFile, "path" | "version" | "credentialsId" | "copy">>(kind: PathKind, target: T): T {
+    if (target.copy !== undefined) return { ...target, copy: this.#signed(kind, target.copy) };
     if (isCloudUrl(target.path))
       this.#grants?.allowStore({ ...parseCloudUrl(target.path), credentialsId: target.credentialsId });
     if (this.#grants === undefined || isRemote(target.path)) return target;

@@ -7,6 +7,8 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
 import { fileSystem } from "volley/extend";
+import { SqlSession } from "volley/sql";
+import { z } from "zod";
 
 const LINES = Array.from({ length: 200_000 }, (_, i) => `line ${i} é`);
 const TEXT = Buffer.from(`${LINES.join("\n")}\n`);
@@ -16,6 +18,7 @@ let sentBytes = 0;
 let failuresLeft = 0;
 let cutsLeft = 0;
 let wholeDownloads = 0;
+let exports = 0;
 
 /** The first segment of the path selects the server's behaviour. */
 const server = createServer(({ url = "", headers }, response) => {
@@ -27,7 +30,7 @@ const server = createServer(({ url = "", headers }, response) => {
   if (failuresLeft-- > 0) return void response.writeHead(503).end();
   if (body === undefined) return void response.writeHead(404).end();
   response.setHeader("etag", `"${createHash("sha1").update(body).digest("hex")}"`);
-  if (headers.range !== "bytes=0-0" && cutsLeft-- > 0) {
+  if ((kind === "whole" || headers.range !== "bytes=0-0") && cutsLeft-- > 0) {
     const range = headers.range?.replace("=", " ");
     if (kind === "ranges") response.writeHead(206, { "content-range": `${range}/${body.length}` });
     return void response.write(body.subarray(0, kind === "ranges" ? 9 : 1e6 / (cutsLeft + 1)), () =>
@@ -40,10 +43,12 @@ const server = createServer(({ url = "", headers }, response) => {
     return void response.writeHead(200, { "content-encoding": "gzip" }).end(kind === "encoded" ? body : gzipSync(body));
   if (kind === "fickle" && headers.range === undefined) wholeDownloads++;
   if (kind === "fickle" && !headers.range?.startsWith("bytes=0-")) return void response.end(body);
+  if (kind === "generated") return void response.end(`n\n${"1".repeat(++exports)}\n`);
+  if (kind === "refusing") return void (headers.range ? response.writeHead(416).end() : response.end(body));
   if (kind === "whole") return void response.end(body);
   if (kind === "chunked") return void response.writeHead(200).end(body);
   const [start = 0, last = 0] = (headers.range ?? "").slice("bytes=".length).split("-").map(Number);
-  if (start >= body.length) return void response.writeHead(416).end();
+  if (start >= body.length) return void response.writeHead(416, { "content-range": `bytes */${body.length}` }).end();
   const part = body.subarray(start, last + 1);
   sentBytes += part.length;
   response.writeHead(206, { "content-range": `bytes ${start}-${start + part.length - 1}/${body.length}` }).end(part);
@@ -106,8 +111,30 @@ it.each(["ranges", "whole"])("repeats a request that is cut off, and not its tas
   expect(cutsLeft).toBeLessThan(0);
 });
 
-it.each(["ranges", "whole"])("fails without a retry if a file changes (%s)", async (kind) => {
-  const lines = vc.textFile(`http://${host}/${kind}/a.txt`, 1);
+it("downloads a file without ranges once, although each request would get another", async () => {
+  const url = `http://${host}/generated/a.txt`;
+  const rows = vc.csvFile(url);
+  expect([await rows.collect(), await rows.collect()]).toEqual([[{ n: "1" }], [{ n: "1" }]]);
+  const session = await SqlSession.create(vc);
+  expect(await session.read.csv(url).collect()).toEqual([{ n: 11 }]);
+  expect(exports).toBe(2);
+});
+
+it("reads a file whose server refuses all ranges", async () => {
+  expect(await vc.textFile(`http://${host}/refusing/a.txt`).count()).toBe(LINES.length);
+});
+
+it.each(["ranges", "whole"])("takes no page of HTML for a CSV file (%s)", async (kind) => {
+  files.set("login.csv", Buffer.from("\ufeff\n<!DOCTYPE html>\n<title>Sign in</title>\n"));
+  const url = `http://${host}/${kind}/login.csv`;
+  const { read } = await SqlSession.create(vc);
+  for (const rows of [vc.csvFile(url), read.csv(url), read.csv(url, { schema: z.object({ id: z.string() }) })])
+    await expect(rows.count()).rejects.toThrow("is a page of HTML");
+  expect(await vc.textFile(url).count()).toBe(3);
+});
+
+it("fails without a retry if a file with ranges changes", async () => {
+  const lines = vc.textFile(`http://${host}/ranges/a.txt`, 1);
   await lines.getNumPartitions();
   files.set("a.txt", Buffer.from(TEXT).fill("x", 0, 1));
   await expect(lines.count()).rejects.toMatchObject({ code: "FILE_UNREADABLE", details: { attempt: 0 } });

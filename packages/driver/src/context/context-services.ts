@@ -80,10 +80,15 @@ export class ContextServices implements RddServices, DriverOwner {
   constructor({ driver, parallelism, optimize, context, isContext, formats, importArrow }: ContextOptions) {
     const optimizations = enabledOptimizations(optimize);
     const modules = { formats, importArrow };
-    const fileSystem = new DriverFileSystem(driver.stores, driver.config.cluster?.files, {
-      lockTimeoutMs: driver.config.lockTimeoutMs,
-      warn: driver.warn,
-    });
+    const fileSystem = new DriverFileSystem(
+      driver.stores,
+      driver.config.cluster?.files,
+      {
+        lockTimeoutMs: driver.config.lockTimeoutMs,
+        warn: driver.warn,
+      },
+      driver.config.localDirectory,
+    );
 
     // What functions and rows refer to.
     const gc = new GcScheduler(collectGarbage);

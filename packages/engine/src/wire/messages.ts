@@ -140,6 +140,9 @@ export const FileSplitSchema = z.strictObject({
     .max(1 << 14)
     .optional(),
   isSequential: z.boolean().optional(),
+  copy: z
+    .strictObject({ path: z.string().max(1 << 14), version: shortString.optional(), signature: shortString.optional() })
+    .optional(),
   signature: shortString.optional(),
 });
 /**

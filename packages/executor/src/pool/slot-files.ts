@@ -27,8 +27,9 @@ export class SlotFiles {
   }
 
   open(split: FileSplit): ChunkSource {
-    const onDriver = isRemote(split.path) || seesInput(split) ? undefined : this.driverStore;
-    const file = new StoredFile(onDriver ?? this.#stores.readerOf(split.path), split);
+    const stored = { ...split, ...split.copy };
+    const onDriver = isRemote(stored.path) || seesInput(stored) ? undefined : this.driverStore;
+    const file = new StoredFile(onDriver ?? this.#stores.readerOf(stored.path), stored);
     return split.codec === undefined ? file : new InflatedFile(split.path, split.codec, file);
   }
 

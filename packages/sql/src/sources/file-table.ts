@@ -3,6 +3,7 @@
 import { isAbsolute } from "node:path";
 import { VolleyError } from "volley";
 import { fileSystem, type InputFile, packRanges } from "volley/extend";
+import { refuseWebPages } from "volley/formats";
 import { type InputListing, withoutSecrets } from "volley/internal";
 import { resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
@@ -334,6 +335,7 @@ export async function listFiles(
   const listed =
     batch?.files ??
     (await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet, includeHidden }));
+  if (format.name === "csv") await refuseWebPages(context, listed);
   const files = isParquet
     ? listed
     : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));

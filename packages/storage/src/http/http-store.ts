@@ -8,6 +8,7 @@ import type { InputCodec, InputFile } from "@volley/engine/runtime/files/stored-
 import { fileChanged, networkReason } from "../file-errors.js";
 import type { FileReader, StreamRequest } from "../object-store.js";
 import { readAhead } from "../read-ahead.js";
+import { downloadTo } from "./download.js";
 import { httpClient } from "./http-client.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
@@ -20,34 +21,38 @@ const ENCODING_TO_CODEC: ReadonlyMap<string | null, InputCodec> = new Map([
 ]);
 /** The first bytes of compressed data, in hexadecimal. The other codecs have no signature. */
 const CODEC_TO_SIGNATURE: Partial<Record<InputCodec, string>> = { gzip: "1f8b", zstd: "28b52ffd" };
-const SIGNATURE_BYTES_MAX = 4;
 
 /** The answer to a request for a range had the whole file, as any answer may. */
 class RangeIgnored extends Error {}
 
 /**
- * Finds the size and version of a file. It uses GET, because a presigned URL does not allow HEAD. `codec` is the one that the
- * file's name has, and the result has it unless the transport has already decompressed the file.
+ * Finds the size and version of a file. It uses GET, because a presigned URL does not allow HEAD. A file without ranges is
+ * downloaded to `directory` now, because its server may generate another one for each request. `codec` is the one that the file's name has,
+ * and the result has it unless the transport has already decompressed the file.
  */
-export async function describeHttpFile(url: string, codec?: InputCodec): Promise<InputFile> {
+export async function describeHttpFile(
+  url: string,
+  codec: InputCodec | undefined,
+  directory: () => string,
+): Promise<InputFile> {
   if (!URL.canParse(url)) throw new VolleyError("INVALID_ARGUMENT", `${withoutSecrets(url)} is not a valid URL`);
-  return retryRequest(() => describeOnce(url, codec));
+  return retryRequest(() => describeOnce(url, codec, directory));
 }
 
-async function describeOnce(url: string, codec: InputCodec | undefined): Promise<InputFile> {
+async function describeOnce(url: string, codec: InputCodec | undefined, directory: () => string): Promise<InputFile> {
   const path = withoutSecrets(url);
   const named = path === url ? { path, codec } : { path, url, codec };
   let response = await get(url, { range: "bytes=0-0" });
   if (response.status !== 200) {
     await response.body?.cancel();
-    // Only an empty file has no first byte.
-    if (response.status === 416) return { ...named, size: 0 };
     const size = totalSize(response);
-    if (size !== undefined) return { ...named, size, version: versionOf(response) };
+    // Status 416 is the answer for an empty file, but also that of a server that refuses all ranges.
+    if (size === 0 || (size !== undefined && response.status === 206))
+      return { ...named, size, version: versionOf(response) };
     response = await get(url, {});
   }
-  const { size, start } = await measureBody(response, path);
-  const file = { ...named, size, version: versionOf(response), isSequential: true };
+  const { copy, size, start } = await downloadTo(directory(), bodyOf(response, path), path);
+  const file = { ...named, size, version: versionOf(response), isSequential: true, copy };
   if (codec === undefined || ENCODING_TO_CODEC.get(encodingOf(response)) !== codec) return file;
   // A server may have compressed a compressed file once more, and `fetch` passes on an encoding that it does not know.
   const signature = CODEC_TO_SIGNATURE[codec];
@@ -173,7 +178,7 @@ async function getVersion(file: InputFile, headers: Record<string, string>, sign
   throw fileChanged(file.path);
 }
 
-/** Resolves with a response whose status is 200, 206 or 416. */
+/** Resolves with a response whose status is 200, or for a range also 206 or 416. */
 async function get(location: string, given: Record<string, string>, signal?: AbortSignal): Promise<Response> {
   const path = withoutSecrets(location);
   const url = new URL(location);
@@ -191,7 +196,7 @@ async function get(location: string, given: Record<string, string>, signal?: Abo
   const response = await httpClient.fetch(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
     throw unanswered(unreadable(path, networkReason(error)), error);
   });
-  if ([200, 206, 416].includes(response.status)) return response;
+  if (response.status === 200 || (headers.has("range") && [206, 416].includes(response.status))) return response;
   await response.body?.cancel();
   throw statusError(path, response);
 }
@@ -207,22 +212,6 @@ function statusError(path: string, { status, headers }: Response): VolleyError {
   return temporary(
     Object.assign(unreadable(path, reason), { retryAfterMs: 1000 * Number(headers.get("retry-after")) }),
   );
-}
-
-/** Without a usable Content-Length, the only way to learn the size is to download the file. `start` is then its first bytes. */
-async function measureBody(response: Response, path: string): Promise<{ size: number; start: Buffer }> {
-  let start = Buffer.alloc(0);
-  const announced = announcedSize(response);
-  if (announced !== undefined) {
-    await response.body?.cancel();
-    return { size: announced, start };
-  }
-  let size = 0;
-  for await (const chunk of bodyOf(response, path)) {
-    if (size < SIGNATURE_BYTES_MAX) start = Buffer.concat([start, chunk.subarray(0, SIGNATURE_BYTES_MAX)]);
-    size += chunk.length;
-  }
-  return { size, start };
 }
 
 function announcedSize(response: Response): number | undefined {

@@ -8,6 +8,7 @@
  */
 
 import type { ListOptions } from "@volley/engine/compiler/prepare-tools.js";
+import { assert } from "@volley/engine/lib/assert.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { defaultSplitCount } from "@volley/engine/lib/files/default-splits.js";
 import { isCloudUrl, isHttpUrl, isRemote, withoutSecrets } from "@volley/engine/lib/files/locations.js";
@@ -39,13 +40,14 @@ import { type ListedLogs, notingLogs, rejectLoggedInput, rejectLoggedRoot, table
  */
 export async function listFiles(
   paths: readonly string[],
-  options: ListOptions & Pick<FindOptions, "warn">,
+  options: ListOptions & Pick<FindOptions, "warn" | "downloads">,
   store: ListingStore = localFileStore,
   cloud: ListingStore = store,
 ): Promise<readonly (readonly FileSplit[])[]> {
   const subdirectories = options.combineSmall ? "skip" : "reject";
-  const { raw, includeHidden, warn } = options;
-  const files = options.listed ?? (await findFiles(paths, { subdirectories, raw, includeHidden, warn }, store, cloud));
+  const { raw, includeHidden, warn, downloads } = options;
+  const files =
+    options.listed ?? (await findFiles(paths, { subdirectories, raw, includeHidden, warn, downloads }, store, cloud));
   if (options.rejectCompressed === true) {
     for (const { path } of files) requireUncompressed(path);
   }
@@ -65,6 +67,8 @@ interface FindOptions {
   readonly onSkipped?: ((path: string) => void) | undefined;
   /** Whether a stream lists the files. They may yet arrive, so nothing that it skips is an error. */
   readonly isStream?: boolean | undefined;
+  /** Returns the directory for the files of HTTP servers without ranges, which is removed with the context. */
+  readonly downloads?: (() => string) | undefined;
   /** Receives a warning about a pattern. */
   readonly warn?: ((pattern: string, message: string, code: WarningCode) => void) | undefined;
 }
@@ -125,8 +129,11 @@ async function piecesOf(written: string, store: ListingStore): Promise<readonly 
 }
 
 async function filesOf(piece: string, options: FindOptions, store: ListingStore): Promise<InputFile[]> {
-  if (isHttpUrl(piece))
-    return [await describeHttpFile(piece, options.raw === true ? undefined : codecOf(withoutSecrets(piece)))];
+  if (isHttpUrl(piece)) {
+    assert(options.downloads !== undefined, "a listing of a URL has a directory for downloads");
+    const codec = options.raw === true ? undefined : codecOf(withoutSecrets(piece));
+    return [await describeHttpFile(piece, codec, options.downloads)];
+  }
   const logs: ListedLogs = new Map();
   const noting = notingLogs(store, logs);
   const skipped = new Set<string>();

@@ -41,8 +41,8 @@ function splitFile({ path, url, size, version }: InputFile, splitSize: number): 
   return splits;
 }
 
-function wholeFile({ path, url, size, codec, version, isSequential }: InputFile): FileSplit {
-  return { path, start: 0, length: size, codec, fileLength: size, version, url, isSequential };
+function wholeFile({ path, url, size, codec, version, isSequential, copy }: InputFile): FileSplit {
+  return { path, start: 0, length: size, codec, fileLength: size, version, url, isSequential, copy };
 }
 
 /**

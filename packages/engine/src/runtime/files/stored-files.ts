@@ -30,11 +30,10 @@ export interface InputFile {
   readonly codec?: InputCodec | undefined;
   /** A reader sets this to have `readFile` convert the text from this encoding to UTF-8. The file is then not split. */
   readonly encoding?: string | undefined;
-  /**
-   * True if the file's HTTP server does not support ranges. The file must not be split, because every read downloads it
-   * from the start.
-   */
+  /** True if the file's HTTP server does not support ranges. The file is not split. */
   readonly isSequential?: boolean | undefined;
+  /** @internal The local file to which the driver has downloaded such a file. It is valid for one context. */
+  readonly copy?: FileCopy | undefined;
   /** On a cluster, permits executors to read this local file through the driver. It is valid for one context. */
   readonly signature?: string | undefined;
   /** @internal Set if the object is read with credentials that a catalog has vended. It is valid for one context. */
@@ -45,6 +44,9 @@ export interface InputFile {
    */
   readonly partitionValues?: readonly (readonly [key: string, value: string | null])[] | undefined;
 }
+
+/** @internal */
+export type FileCopy = Pick<InputFile, "path" | "version" | "signature">;
 
 /** A directory whose objects tasks may read and write. Pass it to tasks unchanged. */
 export interface DirectoryHandle {

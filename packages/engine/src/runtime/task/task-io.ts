@@ -12,7 +12,7 @@ import { type FailedFetch, VolleyError } from "../../lib/errors.js";
 import type { StorageLevel } from "../../lineage/storage-level.js";
 import type { BlockId } from "../../wire/block-id.js";
 import type { CallSession } from "../calls/call-host.js";
-import type { DirectoryHandle, InputCodec } from "../files/stored-files.js";
+import type { DirectoryHandle, FileCopy, InputCodec } from "../files/stored-files.js";
 import type { MapOutputSink } from "../shuffle/map-output.js";
 import type { SpillHistory } from "../spill/spill-history.js";
 import type { StealingHost } from "../stealing/stealing-host.js";
@@ -30,10 +30,11 @@ export interface FileSplit {
   readonly codec?: InputCodec | undefined;
   /** The file's whole size when the driver listed it, in bytes. */
   readonly fileLength: number;
-  /** This, `url`, `isSequential`, `signature` and `credentialsId` are those of the listed file; see `InputFile`. */
+  /** This, `url`, `isSequential`, `copy`, `signature` and `credentialsId` are those of the listed file; see `InputFile`. */
   readonly version?: string | undefined;
   readonly url?: string | undefined;
   readonly isSequential?: boolean | undefined;
+  readonly copy?: FileCopy | undefined;
   readonly signature?: string | undefined;
   readonly credentialsId?: string | undefined;
   /** The number of bytes per read. The default suits reading sequentially to the end. */
