@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, it } from "vitest";
@@ -52,6 +52,23 @@ it("fileSource remembers files across restarts and log compaction, and fileSink 
   const all = Array.from({ length: 23 }, (_, index) => String(index));
   expect(savedLines(output)).toEqual(all);
   expect(readdirSync(output).sort()).toEqual(["_QUERY", ...all.map((id) => `batch-${id.padStart(8, "0")}`)]);
+});
+
+it("fileSink continues a directory without a format, and refuses one of a later format", async () => {
+  const [source, output, checkpointLocation] = [memorySource<number>(), newDirectory(), newDirectory()];
+  const write = async () => {
+    source.addData([1]);
+    const options = { sink: fileSink(output), checkpointLocation, trigger: AVAILABLE_NOW };
+    await (await readStream(context(), source).writeStream(options)).awaitTermination();
+  };
+  const setFormat = (text: string) =>
+    writeFileSync(join(output, "_QUERY"), readFileSync(join(output, "_QUERY"), "utf8").replace(/ 1$/, text));
+  await write();
+  setFormat("");
+  await write();
+  setFormat(" 2");
+  await expect(write()).rejects.toThrow("newer version of Volley");
+  expect(savedLines(output)).toEqual(["1", "1"]);
 });
 
 it("availableNow follows a custom source's limits, and ignores rows that arrive later", async () => {

@@ -11,6 +11,7 @@ export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler/operator-facts.js";
 export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
+export { requireKnownFormat } from "@volley/engine/lib/stored-format.js";
 export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
 export { escapeControls } from "@volley/engine/lib/text/terminal-text.js";
 export { type TemporalType, temporalTypeOf } from "@volley/engine/lib/values/temporal.js";

@@ -4,7 +4,7 @@
  */
 
 import { type Connection, quoteName } from "./connection.js";
-import { exists } from "./save-good-rows.js";
+import { createOwnTable, hasOwnTable } from "./own-tables.js";
 import type { SavePlan } from "./save-task.js";
 import { nameList, sameKey } from "./upsert.js";
 
@@ -17,10 +17,11 @@ export async function deleteGoneGroups(
   { target, staging, key }: SavePlan,
 ): Promise<void> {
   const keys = `${target.schema}.${KEYS_TABLE}`;
-  if (!(await exists(connection, keys))) {
-    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [keys]);
+  if (!(await hasOwnTable(connection, keys))) {
     // A table without a replica identity refuses deletions once a publication includes it.
-    await connection.query(
+    await createOwnTable(
+      connection,
+      keys,
       `CREATE TABLE IF NOT EXISTS ${keys} (query_id text, target text, key jsonb); ALTER TABLE ${keys} REPLICA IDENTITY FULL`,
     );
   }

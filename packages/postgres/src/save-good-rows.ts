@@ -10,6 +10,7 @@ import type { Table } from "./catalog.js";
 import { commitRows, moveRows, type SinkHooks } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { type SaveToPostgresOptions, upsertKey } from "./options.js";
+import { createOwnTable, hasOwnTable } from "./own-tables.js";
 import { closeSave, openSave } from "./save.js";
 import { CopyEncoder, copyLines } from "./save-task.js";
 
@@ -111,9 +112,10 @@ export async function recordBadRows(
   rows: BadRow[],
 ): Promise<void> {
   const table = `${target.schema}.${BAD_ROWS_TABLE}`;
-  if (!(await exists(connection, table))) {
-    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [table]);
-    await connection.query(
+  if (!(await hasOwnTable(connection, table))) {
+    await createOwnTable(
+      connection,
+      table,
       `CREATE TABLE IF NOT EXISTS ${table} (query_id text, target text, batch text, bad_rows bytea, PRIMARY KEY (query_id, target))`,
     );
   }
@@ -125,14 +127,10 @@ export async function recordBadRows(
 
 export async function recordedBadRows(connection: Connection, target: Table, key: BatchKey): Promise<BadRow[]> {
   const table = `${target.schema}.${BAD_ROWS_TABLE}`;
-  if (!(await exists(connection, table))) return [];
+  if (!(await hasOwnTable(connection, table))) return [];
   const found = await connection.query<{ bytes: Buffer }[]>(
     `SELECT bad_rows AS bytes FROM ${table} WHERE query_id = $1 AND target = $2 AND batch = $3`,
     [key.queryId, target.name, key.batch],
   );
   return found.flatMap(({ bytes }) => JSON.parse(String(bytes)) as BadRow[]);
-}
-
-export async function exists(connection: Connection, table: string): Promise<boolean> {
-  return (await connection.query<unknown[]>("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 }

@@ -8,6 +8,7 @@ import type { BeforeInsert } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { deleteGoneGroups } from "./gone-groups.js";
 import { invalid, type SaveToPostgresOptions, upsertKey, validateOptions } from "./options.js";
+import { createOwnTable, hasOwnTable } from "./own-tables.js";
 import { saveRows } from "./save.js";
 import { type BadRow, recordBadRows, recordedBadRows, saveGoodRows } from "./save-good-rows.js";
 
@@ -177,14 +178,14 @@ async function recordBatch(
   const { queryId, batchTimeMs = 0 } = query;
   const batches = `${target.schema}.${BATCHES_TABLE}`;
   const timeColumn = "SELECT 1 FROM pg_attribute WHERE attrelid = to_regclass($1) AND attname = 'batch_time_ms'";
-  if ((await connection.query<unknown[]>(timeColumn, [batches])).length === 0) {
-    // Without the lock, one of two queries that create the table at once would fail.
-    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [batches]);
-    await connection.query(
-      `CREATE TABLE IF NOT EXISTS ${batches} (query_id text, target text, batch_id bigint NOT NULL, PRIMARY KEY (query_id, target))`,
+  if (!(await hasOwnTable(connection, batches)) || (await connection.query(timeColumn, [batches])).length === 0) {
+    // A table from an earlier version lacks the last column.
+    await createOwnTable(
+      connection,
+      batches,
+      `CREATE TABLE IF NOT EXISTS ${batches} (query_id text, target text, batch_id bigint NOT NULL, PRIMARY KEY (query_id, target));
+      ALTER TABLE ${batches} ADD COLUMN IF NOT EXISTS batch_time_ms bigint`,
     );
-    // A table from an earlier version lacks this column.
-    await connection.query(`ALTER TABLE ${batches} ADD COLUMN IF NOT EXISTS batch_time_ms bigint`);
   }
   // The row stays locked until the commit, so a fenced query that writes the same batch waits and then skips it.
   const recorded = await connection.query<unknown[]>(

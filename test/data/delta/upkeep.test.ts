@@ -3,7 +3,7 @@
 import { copyFileSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { DeltaTable, SqlSession } from "volley/sql";
+import { DeltaTable, SqlSession, udf } from "volley/sql";
 import { deltaSink, memorySink, memorySource, readStream } from "volley/streaming";
 import { z } from "zod";
 import { warningsOf, warningWith } from "../../kit/warnings.ts";
@@ -122,6 +122,18 @@ it("removes the log before a dropped feature only all at once", async () => {
   };
   expect([await oldestAfter(2, 3, 4), await oldestAfter(5, 6)]).toEqual([0, 4]);
   expect(await vc.deltaTable(path).count()).toBe(6);
+});
+
+it("rebuilds a table of another version's refresh only on request, if its query calls a function", async () => {
+  const [input, path] = [newPath(), newPath()];
+  await append(input, { id: 1 });
+  const doubled = udf((id: number) => 2 * id, { args: ["double"], returns: "double" });
+  const query = session.read.delta<{ id: number }>(input).withColumn("twice", (c) => doubled(c.id));
+  const refresh = (full = false) => tableAt(path).refresh(query, { by: "id", revision: "1", full });
+  await refresh();
+  writeCommit(path, 1, [{ txn: { appId: "volley.refresh.format", version: 0 } }]);
+  await expect(refresh()).rejects.toThrow("pass full: true once");
+  expect([(await refresh(true)).mode, (await refresh()).mode]).toEqual(["full", "unchanged"]);
 });
 
 it("says once that a name gives a new table column mapping", async () => {

@@ -610,6 +610,11 @@ describe("the streaming sink", () => {
     await writeInNewRun([{ n: 1 }]);
     await writeInNewRun([{ n: 2 }]);
     expect(await sql("SELECT sum(n) FROM untimed")).toBe("1");
+    expect(await sql("SELECT obj_description('volley_streaming_batches'::regclass)")).toBe("Volley format 1");
+    await sql("COMMENT ON TABLE volley_streaming_batches IS NULL");
+    await writeInNewRun([{ n: 2 }]);
+    await sql("COMMENT ON TABLE volley_streaming_batches IS 'Volley format 2'");
+    await expect(writeInNewRun([{ n: 2 }])).rejects.toThrow("newer version of Volley");
     await sql("DROP TABLE volley_streaming_batches");
   });
 

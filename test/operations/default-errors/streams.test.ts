@@ -387,6 +387,18 @@ describe("a changed query", () => {
     expect(await run(read(ids).groupByKey(Number).count(), options)).toEqual([{ key: 7, value: 2 }]);
   });
 
+  it.each([
+    ["a stored key", (shop: unknown) => ({ shop }), "unknown"],
+    ["a new key", (shop: unknown) => shop, "closed"],
+  ])("may have keys of two types, and begin with %s of the rare one", async (_, keyOf, rare) => {
+    const shops = sourceOf<unknown>("unknown", ...Array(2000).keys());
+    const options = { checkpointLocation: newDirectory(), outputMode: "update" } as const;
+    const counts = read(shops).groupByKey(keyOf).count();
+    await run(counts, options);
+    shops.addData([rare]);
+    expect(await run(counts, options)).toEqual([{ key: keyOf(rare), value: rare === "unknown" ? 2 : 1 }]);
+  });
+
   it("cannot turn a stored value into NaN, but its data can", async () => {
     type Total = { n: number; sum?: number };
     const rows = sourceOf<Total>({ n: 1 });

@@ -31,3 +31,9 @@ it.each([
     forbidsNull: true,
   });
 });
+
+it("reads the first format of JSON columns, and refuses a later one", () => {
+  const parseMarked = (mark: string) => parse({ type: "string", metadata: { "volley.json": mark } });
+  expect(parseMarked("true").type).toMatchObject({ isJson: true });
+  expect(() => parseMarked("2")).toThrow("newer version of Volley");
+});

@@ -28,7 +28,7 @@ interface TypeChange {
 
 /**
  * The metadata of a field whose strings are JSON text. In an array or a map, it concerns the elements or the values. Its value
- * is "true", because `deltalake` turns a boolean into text.
+ * is "true", because `deltalake` turns a boolean into text. That is the first format, and a later one has its number.
  */
 export const JSON_MARK = "volley.json";
 
@@ -92,7 +92,7 @@ function parseType(json: TypeJson, mode: string, isJson = false): TableType {
           physicalName,
           id: id as number | undefined,
           fieldId,
-          type: parseType(type, mode, metadata?.[JSON_MARK] === "true"),
+          type: parseType(type, mode, isMarkedAsJson(name, metadata?.[JSON_MARK])),
           ...constraint(nullable),
         };
         return unused === undefined ? field : { ...field, unusedPhysicalName: unused };
@@ -123,4 +123,9 @@ function isWidening(fromType: string, toType: string): boolean {
   if (to.kind !== "decimal") return WIDER_TYPES[fromType]?.includes(toType) === true;
   if (from.kind !== "decimal") return ["byte", "short", "integer", "long"].includes(fromType);
   return to.scale >= from.scale && to.precision - to.scale >= from.precision - from.scale;
+}
+
+function isMarkedAsJson(name: string, mark: unknown): boolean {
+  if (Number(mark) > 1) throw new Error(`a newer version of Volley has written the JSON of the column "${name}"`);
+  return mark === "true";
 }

@@ -136,7 +136,16 @@ async function refreshChanges(refresh: Refresh): Promise<RefreshResult | Rebuild
       { details: { path: table.path } },
     );
   if (analysis.definition === undefined) return { reason: "unversioned", problem: analysis.unversioned as string };
-  if (!hasCurrentFormat(state)) return { reason: "upgraded" };
+  if (!hasCurrentFormat(state)) {
+    if (!analysis.callsFunction) return { reason: "upgraded" };
+    // A function may return other values now. A stream behind the table then fails, and skipping its batch would lose new rows.
+    throw new VolleyError(
+      "OUTPUT_EXISTS",
+      `another version of Volley has refreshed ${table.path}, so all rows must be computed once more, which calls the query's ` +
+        "functions again and may change old rows. Let the streams that read the table catch up, and then pass full: true once",
+      { details: { path: table.path } },
+    );
+  }
   if (!hasDefinition(state, analysis.definition)) return { reason: "definition" };
 
   const found = await findChanges(refresh, state).catch((error: unknown): Rebuild => {

@@ -217,6 +217,17 @@ it("a planted journal removes nothing outside its target", async () => {
   expect(objects.has("s3://bucket/other")).toBe(true);
 });
 
+it("leaves the journal of a newer version alone", async () => {
+  const journal = { format: 2, state: "committed", uploads: [], removed: [`${TARGET}/old`], manifest: "" };
+  const objects: Objects = new Map([
+    [`${TARGET}/old`, Buffer.from("old")],
+    [`${TARGET}/${SAVE_STATE}/newer/${JOB_OPEN}`, Buffer.from("")],
+    [`${TARGET}/${SAVE_STATE}/newer/journal`, Buffer.from(JSON.stringify(journal))],
+  ]);
+  await expect(open(storeOf(objects), "append").begin()).rejects.toThrow("newer version of Volley");
+  expect(objects.has(`${TARGET}/old`)).toBe(true);
+});
+
 it("a save that fails after its commit says so, and is finished later", async () => {
   const objects = await oldTable();
   let failures = 1;

@@ -13,6 +13,7 @@
  */
 
 import { VolleyError } from "@volley/engine/lib/errors.js";
+import { requireKnownFormat } from "@volley/engine/lib/stored-format.js";
 import { requireUnderRoots } from "../allowed-roots.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import type { PendingUpload } from "../cloud/cloud-client.js";
@@ -38,6 +39,7 @@ interface Journal extends CommitPlan {
 }
 
 const JOURNAL = "journal";
+const FORMAT = 1;
 const NO_PLAN: Journal = { state: "prepared", uploads: [], removed: [], manifest: "" };
 
 /** The commit of the job that writes to `directory`, which may be that of another process. */
@@ -147,7 +149,7 @@ export class CloudCommit {
     for (;;) {
       const stored = await this.#store.readWithVersion(this.#path);
       if (await this.#isSettled()) return undefined;
-      const journal = stored === undefined ? NO_PLAN : decode(stored.bytes);
+      const journal = stored === undefined ? NO_PLAN : decode(this.#path, stored.bytes);
       // Anyone who can write to the target can plant a journal, and even a reader of the target settles it.
       await requireUnderRoots([...journal.removed, ...journal.uploads.map(({ path }) => path)], [this.#target]);
       if (journal.state !== "prepared") return journal;
@@ -178,7 +180,8 @@ export async function readJournals(target: string, store: ListingStore): Promise
   const journals: Journal[] = [];
   for (const name of await store.list(`${target}/${SAVE_STATE}`)) {
     const path = `${target}/${SAVE_STATE}/${name}/${JOURNAL}`;
-    if (((await store.stat(path))?.size ?? 0) > 0) journals.push(decode(await store.read(path, MANIFEST_BYTES_MAX)));
+    if (((await store.stat(path))?.size ?? 0) > 0)
+      journals.push(decode(path, await store.read(path, MANIFEST_BYTES_MAX)));
   }
   return journals;
 }
@@ -191,9 +194,12 @@ export function isMixture(listed: ReadonlySet<string>, { state, uploads, removed
 }
 
 function encode(journal: Journal): Uint8Array {
-  return Buffer.from(JSON.stringify(journal));
+  return Buffer.from(JSON.stringify({ ...journal, format: FORMAT }));
 }
 
-function decode(bytes: Uint8Array): Journal {
-  return bytes.length === 0 ? NO_PLAN : (JSON.parse(Buffer.from(bytes).toString()) as Journal);
+function decode(path: string, bytes: Uint8Array): Journal {
+  if (bytes.length === 0) return NO_PLAN;
+  const journal = JSON.parse(Buffer.from(bytes).toString()) as Journal & { format?: number };
+  requireKnownFormat(`the journal ${path}`, journal.format, FORMAT);
+  return journal;
 }

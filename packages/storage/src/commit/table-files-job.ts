@@ -18,6 +18,7 @@ import { CloudListing } from "../listing/cloud-listing.js";
 import { joinPath } from "../listing/input-paths.js";
 import { rejectLoggedTarget, rejectTargetInLog, tableRoot } from "../listing/table-logs.js";
 import { errorCode, type ListingStore } from "../local/file-store.js";
+import { removeDeadJobs } from "../local/leftovers.js";
 import { localFileStore } from "../local/local-file-store.js";
 import type { ObjectStore } from "../object-store.js";
 import { basename, dirname } from "../paths.js";
@@ -25,6 +26,7 @@ import type { Stores } from "../stores.js";
 import { createDirectories } from "./create-directories.js";
 import { requireExactNames } from "./exact-names.js";
 import { leftoverOf, newJobTag, type Output, type PartFile } from "./output.js";
+import { newOwnerName } from "./owner.js";
 import { checkSize, OPERATIONS_MAX, outputStep } from "./part-files.js";
 import { tagOfDataFile } from "./table-files.js";
 
@@ -124,9 +126,11 @@ function renames({ target, directory }: Job, objects: ObjectStore): Placement {
   return {
     listing: store,
     open: () =>
-      outputStep(target, () =>
-        inDirectory(directory, () => store.createExclusive(joinPath(directory, JOB_OPEN), new Uint8Array(0))),
-      ),
+      outputStep(target, async () => {
+        await removeDeadJobs(dirname(directory));
+        const owner = Buffer.from(newOwnerName());
+        await inDirectory(directory, () => store.createExclusive(joinPath(directory, JOB_OPEN), owner));
+      }),
     place: (files) =>
       outputStep(target, async () => {
         const parentOf = ({ name }: PartFile) => dirname(joinPath(target, name));

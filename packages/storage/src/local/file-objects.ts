@@ -4,6 +4,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { createDirectories } from "../commit/create-directories.js";
+import { newOwnerName } from "../commit/owner.js";
 import { removeTree } from "../commit/remove-tree.js";
 import { renameIfPresent } from "../commit/staging.js";
 import { inputError, outputError } from "../file-errors.js";
@@ -11,7 +12,7 @@ import type { FileReader, ObjectStore } from "../object-store.js";
 import { basename, dirname, join } from "../paths.js";
 import { errorCode, type FileStore } from "./file-store.js";
 
-const DRAFT_PREFIX = ".volley-draft-";
+export const DRAFT_PREFIX = ".volley-draft-";
 /** Writers that have fenced each other try again after a random part of this time. */
 const CREATE_RETRY_MS = 100;
 
@@ -21,7 +22,7 @@ export function fileObjects(store: FileStore): Required<Omit<ObjectStore, keyof 
   function publish(path: string, bytes: Uint8Array, move: (draft: string) => Promise<boolean>): Promise<boolean> {
     return writing(path, async () => {
       const directory = dirname(path);
-      const draft = uniquePath(directory, DRAFT_PREFIX);
+      const draft = join(directory, DRAFT_PREFIX + newOwnerName());
       await createDirectories(directory, store);
       let isPublished: boolean;
       try {

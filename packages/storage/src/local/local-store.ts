@@ -7,8 +7,10 @@ import { LOOKUPS_MAX, mapBounded } from "../bounded-concurrency.js";
 import { createDirectories } from "../commit/create-directories.js";
 import { fileChanged, inputError, outputError } from "../file-errors.js";
 import type { ObjectStore } from "../object-store.js";
+import { dirname } from "../paths.js";
 import { lockDirectory } from "./directory-lock.js";
 import { fileObjects, unlessMissing } from "./file-objects.js";
+import { removeDrafts } from "./leftovers.js";
 import { localFileStore } from "./local-file-store.js";
 import { hasVersion, parseVersion } from "./versions.js";
 
@@ -16,8 +18,12 @@ import { hasVersion, parseVersion } from "./versions.js";
 const READ_BYTES_MAX = 1 << 30;
 const CHUNK_BYTES = 1 << 20;
 
+const objects = fileObjects(localFileStore);
+
 export const localStore: ObjectStore = {
-  ...fileObjects(localFileStore),
+  ...objects,
+  write: (path, bytes) => removeDrafts(dirname(path)).then(() => objects.write(path, bytes)),
+  create: (path, bytes) => removeDrafts(dirname(path)).then(() => objects.create(path, bytes)),
   async readRange({ path, version }, start, length) {
     try {
       return await readVersion(path, version, start, length);
@@ -44,7 +50,7 @@ export const localStore: ObjectStore = {
     }
   },
   async listDeep(directory) {
-    const objects: StoredObject[] = [];
+    const listed: StoredObject[] = [];
     const prefixes = [""];
     for (const prefix of prefixes) {
       const parent = `${directory}/${prefix}`;
@@ -53,11 +59,10 @@ export const localStore: ObjectStore = {
         const found = await unlessMissing(parent + name, lstat(systemPath(parent + name)));
         if (found === undefined) return;
         if (found.isDirectory()) prefixes.push(`${prefix}${name}/`);
-        else
-          objects.push({ name: prefix + name, size: found.size, modifiedMs: found.mtimeMs, isLink: !found.isFile() });
+        else listed.push({ name: prefix + name, size: found.size, modifiedMs: found.mtimeMs, isLink: !found.isFile() });
       });
     }
-    return objects;
+    return listed;
   },
   async lock(directory) {
     try {

@@ -9,7 +9,7 @@ import {
 } from "volley";
 import { fileSystem, type StorageDirectory } from "volley/extend";
 import { saveSettings, trialSave } from "volley/formats";
-import { formatRow } from "volley/internal";
+import { formatRow, requireKnownFormat } from "volley/internal";
 import { checkFileOptions, requireOneOf, requirePath } from "../core/arguments.js";
 import { currentQuery } from "./current-query.js";
 import { type AttachableSink, CHECK, DESTINATION, destinationOfPath, type Sink, WRITES_RECORD_FILES } from "./sink.js";
@@ -35,6 +35,8 @@ type Save = (path: string, mode?: SaveMode) => Promise<void>;
 
 /** The file in a sink's directory that holds the id of its query, and the id and time of the last batch that it began. */
 const OWNER_FILE = "_QUERY";
+/** The fourth word of that file, in any format. */
+const OWNER_FORMAT = 1;
 /** The object with which a save in a cloud store makes others wait. Removing it endangers no data. */
 const CLAIM_FILE = "_temporary/volley/claim";
 
@@ -98,7 +100,10 @@ export function fileSink<T = unknown>(
     async addBatch(rdd, batchId) {
       const directory = fileSystem(rdd.context).directory(path);
       const { queryId, batchTimeMs } = currentQuery(rdd.context, "fileSink");
-      const [owner = "", lastId, lastTimeMs] = new TextDecoder().decode(await directory.read(OWNER_FILE)).split(" ");
+      const [owner = "", lastId, lastTimeMs, version] = new TextDecoder()
+        .decode(await directory.read(OWNER_FILE))
+        .split(" ");
+      requireKnownFormat(`${directory.path}/${OWNER_FILE}`, version, OWNER_FORMAT);
       if (owner !== queryId) await requireUnused(directory, owner);
       const name = batchName(batchId);
       const isSaved = await isComplete(directory, name);
@@ -107,7 +112,10 @@ export function fileSink<T = unknown>(
       reportBatch(isSaved);
       if (isSaved) return directory.remove(stagingName(name));
 
-      await directory.write(OWNER_FILE, new TextEncoder().encode(`${queryId} ${batchId} ${batchTimeMs}`));
+      await directory.write(
+        OWNER_FILE,
+        new TextEncoder().encode(`${queryId} ${batchId} ${batchTimeMs} ${OWNER_FORMAT}`),
+      );
       const saveBatch: Save = (target, mode) => save(rdd, target, mode);
       if (directory.rename === undefined) await saveInPlace(saveBatch, directory, name);
       else await saveAndRename(saveBatch, directory, name, directory.rename);

@@ -7,7 +7,7 @@ import { type Meter, report } from "./meters.js";
 import { type Page, type SegmentFile, SegmentWriter, writeSegment } from "./segment.js";
 import { lowerBound, StateReader } from "./state-reader.js";
 import { stateRowsOf } from "./state-rows.js";
-import { typesOf } from "./state-types.js";
+import { STORED_KEY, typesOf } from "./state-types.js";
 
 /** The most keys of one batch in one partition. With a hash, their indexes fit into a safe integer. */
 const BATCH_KEYS_MAX = 2 ** 53 / HASH_VALUES;
@@ -70,6 +70,7 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
   };
   const changes: Changes = { entries: [], addedRows: 0 };
   const types = new Set<string>();
+  const sampledKinds = new Set<string>();
 
   for (let nextDue = 0, sampled = 0; ;) {
     const nextDueHash = nextDue < due.length ? due[nextDue]! : NEVER;
@@ -78,9 +79,15 @@ export function* updatePartition(step: StateStep, input: Iterable<Batch<KeyInput
     if (hash === NEVER) break;
     while (nextDue < due.length && due[nextDue] === hash) nextDue++;
     changes.entries = [];
+    const { addedRows } = changes;
+    const hasInput = hash === inputs.nextHash;
     yield* updater.visit(hash, inputs.take(hash), state, changes);
-    for (let at = 0; at < changes.entries.length && sampled < SAMPLED_ENTRIES; at++, sampled++) {
-      for (const type of typesOf(stateRowsOf(step.signature, changes.entries[at]!)[0])) types.add(type);
+    if (hasInput && changes.addedRows === addedRows && changes.entries.some(isLive)) types.add(STORED_KEY);
+    for (const entry of changes.entries) {
+      if (sampled >= SAMPLED_ENTRIES && sampledKinds.has(typeof entry.key)) continue;
+      sampled++;
+      sampledKinds.add(typeof entry.key);
+      for (const type of typesOf(stateRowsOf(step.signature, entry)[0])) types.add(type);
     }
     write(replaced.take(hash, changes.entries));
   }

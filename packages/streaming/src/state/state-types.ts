@@ -11,6 +11,9 @@ import type { StateRow } from "./state-rows.js";
 const TYPES_MAX = 64;
 const DEPTH_MAX = 2;
 
+/** A sample has this entry if its batch has updated a key that was in the state. The checkpoint does not. */
+export const STORED_KEY = "key: found";
+
 export function typesOf(row: StateRow | undefined): string[] {
   const types: string[] = [];
   const visit = (path: string, value: unknown, depth: number) => {
@@ -28,12 +31,16 @@ export function typesOf(row: StateRow | undefined): string[] {
 }
 
 export function mergeTypes(known: readonly string[], seen: readonly string[]): string[] {
-  return [...new Set([...known, ...seen.filter((type) => !isNotANumber(type))])].slice(0, TYPES_MAX);
+  return [...new Set([...known, ...seen.filter(isType)])].slice(0, TYPES_MAX);
 }
 
 /** A sample has such an entry besides that of the number. The checkpoint does not. */
 function isNotANumber(type: string): boolean {
   return type.endsWith(": NaN");
+}
+
+function isType(entry: string): boolean {
+  return entry !== STORED_KEY && !isNotANumber(entry);
 }
 
 function pathOf(type: string): string {
@@ -61,7 +68,7 @@ export class TypeCheck {
 
   compare(sample: readonly string[]): TypeChanges {
     const stored = this.#stored;
-    const seen = sample.filter((type) => !isNotANumber(type));
+    const seen = sample.filter(isType);
     const rootOf = (path: string) => path.split(".", 1)[0]!;
     const at = (types: readonly string[], path: string) => types.filter((type) => pathOf(type) === path);
     const paths = [...new Set(seen.map(pathOf))].filter((path) => !this.#checkedRoots.has(rootOf(path)));
@@ -74,7 +81,8 @@ export class TypeCheck {
     // An older value may get its first new row in any batch. A NaN in place of a stored number comes from the data.
     const wasNoNumber = (path: string) => isKnown(rootOf(path)) && !stored.includes(`${path}: number`);
     return {
-      keyConflict: describe(changed.find((path) => rootOf(path) === "key")),
+      // The stored types come from samples, which may have missed the type of a rare key.
+      keyConflict: sample.includes(STORED_KEY) ? undefined : describe(changed.find((path) => rootOf(path) === "key")),
       conflict: describe(changed.find((path) => rootOf(path) !== "key")),
       notANumber: isComplete ? sample.filter(isNotANumber).map(pathOf).find(wasNoNumber) : undefined,
       newFields: isComplete ? paths.filter((path) => !isKnown(path) && isKnown(rootOf(path))) : [],
