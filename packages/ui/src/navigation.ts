@@ -17,19 +17,40 @@ function currentEntry(): { readonly hash: string; readonly entryId: number } {
   return { hash: location.hash, entryId };
 }
 
+/** A page is short until its details have arrived, so this scrolls again as it grows, unless the user takes over. */
+function scrollOnceLoaded(y: number): () => void {
+  const stopping = new AbortController();
+  const stop = () => {
+    growth.disconnect();
+    stopping.abort();
+  };
+  const scroll = () => {
+    scrollTo(0, y);
+    if (scrollY >= y - 1) stop();
+  };
+  const growth = new ResizeObserver(scroll);
+  growth.observe(document.body);
+  for (const type of ["wheel", "pointerdown", "keydown"]) addEventListener(type, stop, { signal: stopping.signal });
+  scroll();
+  return stop;
+}
+
 /** Follows the URL's fragment, such as `#/jobs/3`. A link opens a page at its top, and Back returns to where it was left. */
 export function useRoute(): { section: string; id: number | undefined } {
   const [entry, setEntry] = useState(currentEntry);
   useLayoutEffect(() => {
     // The browser would scroll before the page has been rendered.
     history.scrollRestoration = "manual";
-    scrollTo(0, entryIdToScrollY.get(entry.entryId) ?? 0);
+    const stopScrolling = scrollOnceLoaded(entryIdToScrollY.get(entry.entryId) ?? 0);
     const leave = () => {
       entryIdToScrollY.set(entry.entryId, scrollY);
       setEntry(currentEntry());
     };
     addEventListener("hashchange", leave);
-    return () => removeEventListener("hashchange", leave);
+    return () => {
+      stopScrolling();
+      removeEventListener("hashchange", leave);
+    };
   }, [entry]);
   const [, section, id] = entry.hash.split("/");
   return { section: section || "jobs", id: id === undefined ? undefined : Number(id) };

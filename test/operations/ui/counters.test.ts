@@ -75,7 +75,10 @@ const vc = await VolleyContext.create({ master: "local[2]" });
 await vc.range(0, 4, 1, 4).map(() => spin(100)).collect();
 await vc.stop();`;
   writeFileSync(join(cwd, "main.mts"), script);
-  const { stderr } = await runVolley(["run", "--profile", "main.mts"], { cwd });
+  const { stderr } = await runVolley(["run", "--profile", "main.mts"], {
+    cwd,
+    env: { ...process.env, VOLLEY_EVENT_LOG_DIR: "logs" },
+  });
   expect(stderr).toContain("volley-report.html");
   expect(readFileSync(join(cwd, "volley-report.html"), "utf8")).toMatch(
     /"name":"spin","file":"[^"]*main.mts","line":3,/,

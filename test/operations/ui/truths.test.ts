@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
-import { memorySink, memorySource, readStream } from "volley/streaming";
+import { fileSource, foreachBatch, memorySink, memorySource, readStream } from "volley/streaming";
 import { launchChromium, openPage } from "../../kit/browser.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { rowsOf, visit } from "../../kit/ui-pages.ts";
@@ -122,6 +122,45 @@ describe("a running application", () => {
     await page.getByText(/Part of parsed .*, which has failed/).waitFor();
   });
 
+  it("lists a stream that cannot start, and none that was stopped", async () => {
+    const source = memorySource<number>();
+    source.addData([1]);
+    const waiting = foreachBatch<number>((rdd) =>
+      rdd.foreachAsync((_, { signal }) => setTimeout(600_000, undefined, { signal })),
+    );
+    const query = await readStream(vc, source).writeStream({ sink: waiting, queryName: "halted" });
+    await visit(page, "stages", "Stages");
+    await expect.poll(() => rowWith("Stages", "foreachAsync")).toMatchObject({ State: "running" });
+    await query.stop();
+    const absent = readStream(vc, fileSource(join(directory, "no-inbox")));
+    await expect(absent.writeStream({ sink: memorySink() })).rejects.toThrow("no-inbox");
+    await visit(page, "failures", "Failures");
+    await expect.poll(() => errorWith("no-inbox").count()).toBe(1);
+    expect(await mainText()).not.toContain("was stopped");
+  });
+
+  it("keeps the focus on a job's link when another job appears above it", async () => {
+    await described("the focused job", () => vc.range(1).count());
+    await visit(page, "jobs", "Jobs");
+    await page.getByRole("link", { name: /the focused job/ }).focus();
+    await described("a later job", () => vc.range(1).count());
+    await page.getByRole("link", { name: /a later job/ }).waitFor();
+    expect(await page.evaluate("document.activeElement.textContent")).toContain("the focused job");
+  });
+
+  it("goes back to the position on a page that loads its details", async () => {
+    await visit(page, "computations/0", "clicks");
+    await page.getByText("Latest batches").waitFor();
+    const link = page.locator("td a").last();
+    await link.scrollIntoViewIfNeeded();
+    const position = await page.evaluate("scrollY");
+    await link.click();
+    await page.getByText("Task timeline").waitFor();
+    await page.goBack();
+    await page.getByText("Latest batches").waitFor();
+    await expect.poll(() => page.evaluate("scrollY")).toBe(position);
+  });
+
   it("says where the row of a failure is in its file", async () => {
     const path = join(directory, "prices.csv");
     writeFileSync(path, "id,price\n1,5\n2,x\n");
@@ -196,6 +235,8 @@ describe("a running application", () => {
       .locator("tr", { hasText: "stuck" })
       .getByRole("link", { name: /s on one row$/ })
       .click();
+    await page.getByRole("link", { name: /^Job \d+: stuck/ }).waitFor();
+    await page.getByRole("button", { name: "Cancel job" }).waitFor();
     await page.getByRole("button", { name: "Show stack" }).first().click();
     await expect.poll(mainText).toContain('record: { id: 50, city: "city 50" }');
     writeFileSync(gate, "");

@@ -391,7 +391,7 @@ export const OPTIONS = {
     z.boolean(),
     false,
     "VOLLEY_PROFILE",
-    "Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`.",
+    "Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `reportFile` or `profileFile`, the report is written to `volley-report.html`.",
   ),
   profileFile: row(
     outputPath,

@@ -50,6 +50,8 @@ export interface Stage {
   startMs?: number;
   endMs?: number | undefined;
   runs: number;
+  /** The tasks that have succeeded, without those whose outputs are being computed again. */
+  tasksDone: number;
   /** In a finished log, attempts that have no end count as killed if their stage has ended. */
   readonly attempts: Record<"running" | "succeeded" | "failed" | "killed", number>;
   /** Totals over the successful attempts. */

@@ -84,6 +84,22 @@ export async function startQuery(
   settings: QuerySettings,
 ): Promise<StreamingQuery> {
   const site = new CallSite("writeStream");
+  try {
+    return await openQuery(context, output, settings, site);
+  } catch (error) {
+    // The web UI lists the failures of computations, and that of a query begins only once the query runs.
+    const computation = { library: "streaming", name: settings.queryName ?? "writeStream", site };
+    await Promise.allSettled([Promise.try(runComputation, context, computation, () => Promise.reject(error))]);
+    throw error;
+  }
+}
+
+async function openQuery(
+  context: VolleyContext,
+  output: StreamNode,
+  settings: QuerySettings,
+  site: CallSite,
+): Promise<StreamingQuery> {
   const stream = checkQuery(context, await withExpandedFrames(output, settings), settings);
   const { checkpointLocation } = settings;
   const files = fileSystem(context);
@@ -221,7 +237,7 @@ class RunningQuery implements StreamingQuery {
     this.#hasLateRowSink = parts.settings.lateRowSink !== undefined;
     this.#hasCheckpoint = parts.settings.checkpointLocation !== undefined;
     this.#context = parts.context;
-    const onProgress = (progress: StreamingQueryProgress) => this.#report(progress);
+    const onProgress = (progress: StreamingQueryProgress) => this.#report(progress, parts.settings.intervalMs);
     const warn: Warn = (code, message) => this.#warn(code, message);
     const onCounts = (batchId: number, counts: BatchResult["counts"]) => this.#warnOfRows(batchId, counts);
     const onLongStep = (step: string, startMs: number | undefined) =>
@@ -419,9 +435,10 @@ class RunningQuery implements StreamingQuery {
     }
   }
 
-  #report(progress: StreamingQueryProgress): void {
+  #report(progress: StreamingQueryProgress, triggerIntervalMs: number): void {
     if (this.#progress.push(progress) > RECENT_PROGRESS_MAX) this.#progress.shift();
     const metrics = Object.fromEntries(Object.entries(progress).filter(([, value]) => Number.isFinite(value)));
+    if (triggerIntervalMs > 0) metrics["triggerIntervalMs"] = triggerIntervalMs;
     const name = this.name === undefined ? {} : { name: this.name };
     postEvent(this.#context, { kind: "libraryProgress", library: "streaming", id: this.id, ...name, metrics });
   }

@@ -1,7 +1,7 @@
 /** Charts of the batches of a streaming query, or of the iterations of an algorithm. */
 
 import { formatBytes, formatDuration } from "@volley/driver/observe/units.js";
-import { idleSteps, withoutEmptyBatches } from "@volley/driver/ui/model/empty-batches.js";
+import { withoutEmptyBatches, withPauses } from "@volley/driver/ui/model/empty-batches.js";
 import type { Computation, Iteration } from "@volley/driver/ui/page-data.js";
 import { LineChart } from "./line-chart.js";
 
@@ -53,8 +53,8 @@ export function ProgressCharts({ computation: { library, state }, steps, nowMs }
     library === "streaming"
       ? STREAMING_CHARTS
       : [...ALGORITHM_CHARTS, ...others.map((name) => ({ title: name, metrics: { [name]: name } }))];
-  const idle = state === "idle" ? idleSteps(steps, nowMs) : [];
-  const charted = library === "streaming" ? [...withoutEmptyBatches(steps), ...idle] : steps;
+  const idleUntilMs = state === "idle" ? nowMs : undefined;
+  const charted = library === "streaming" ? withPauses(withoutEmptyBatches(steps), idleUntilMs) : steps;
   // Empty batches are the ones that close windows, so the state and the watermark are current only after them.
   const isLevel = (metric: string) => ["watermarkDelayMs", "numStateRows", "stateBytes"].includes(metric);
   const settled = steps.filter((_, index) => metricOf(steps[index + 1], "numInputRows") !== 0);

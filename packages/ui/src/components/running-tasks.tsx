@@ -22,6 +22,7 @@ export function RunningTasks({ tasks }: { tasks: readonly RunningTask[] }) {
       <h2>Running tasks</h2>
       <Table<RunningTask>
         label="Running tasks"
+        keyOf={(task) => task.taskId}
         rows={tasks.toSorted((a, b) => a.partition - b.partition)}
         columns={[
           numeric("Partition", (task) => task.partition),

@@ -30,10 +30,12 @@ interface TableProps<Row> {
   readonly rows: readonly Row[];
   readonly columns: readonly Column<Row>[];
   readonly empty?: string;
+  /** Identifies a row that has a link or a button, which keeps the focus when the rows move. */
+  readonly keyOf?: (row: Row) => string | number;
 }
 
 /** A table that can be sorted by any column, and filtered if it is long. */
-export function Table<Row>({ label, rows, columns, empty = "None." }: TableProps<Row>) {
+export function Table<Row>({ label, rows, columns, empty = "None.", keyOf }: TableProps<Row>) {
   const [sort, setSort] = useKeptState<{ index: number; sign: 1 | -1 } | undefined>(`${label} sort`, undefined);
   const [filter, setFilter] = useKeptState(`${label} filter`, "");
   const [limit, setLimit] = useKeptState(`${label} limit`, PAGE_ROWS);
@@ -73,7 +75,7 @@ export function Table<Row>({ label, rows, columns, empty = "None." }: TableProps
           </thead>
           <tbody>
             {shown.slice(0, limit).map((row, position) => (
-              <tr key={position}>
+              <tr key={keyOf?.(row) ?? position}>
                 {columns.map((column) => (
                   <td key={column.title} class={classOf(column, row)}>
                     {(column.render ?? column.value)(row)}

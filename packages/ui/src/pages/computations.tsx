@@ -104,6 +104,7 @@ function ComputationTable({ app, title, empty = "None.", rows, columns }: ListPr
   return (
     <Table<Computation>
       label={title}
+      keyOf={({ computationId }) => computationId}
       empty={empty}
       rows={rows.toReversed()}
       columns={[

@@ -62,6 +62,7 @@ function ExecutorTable({ executors }: { executors: readonly Executor[] }) {
   return (
     <Table<Executor>
       label="Executors"
+      keyOf={({ index }) => index}
       empty="No executor has registered."
       rows={executors}
       columns={[

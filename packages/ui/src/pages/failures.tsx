@@ -3,7 +3,11 @@ import { Badge, computationLink } from "../components/status.js";
 import { StageTable } from "./stages.js";
 
 export function FailuresPage({ app }: { app: Overview }) {
-  const jobs = app.jobs.filter(({ error }) => error !== undefined);
+  // Stopping a stream cancels the jobs of its batch.
+  const isStopped = ({ state, computationIds }: Job) =>
+    state === "cancelled" &&
+    app.computations.some((one) => one.library === "streaming" && computationIds.includes(one.computationId));
+  const jobs = app.jobs.filter((job) => job.error !== undefined && !isStopped(job));
   const failed = app.computations.filter(({ state }) => state === "failed");
   // An error is listed once: with the job that has its record and code frame, or else with the outermost computation.
   const isListedElsewhere = ({ computationId, parentId, error = "" }: Computation) =>

@@ -1,13 +1,12 @@
 import { formatCount, formatDuration, formatTime } from "@volley/driver/observe/units.js";
 import type { Computation, Job, Overview, Stage, State, TaskDetails } from "@volley/driver/ui/page-data.js";
-import { useState } from "preact/hooks";
 import { AdviceList, adviceAbout } from "../components/advice.js";
+import { CancelButton } from "../components/cancel-button.js";
 import { Details } from "../components/details.js";
 import { StageGraph } from "../components/stage-graph.js";
 import { Badge, computationLink, computationText, durationOf, ProgressBar, SlowRow } from "../components/status.js";
 import { numeric, Table } from "../components/table.js";
 import { Timeline } from "../components/timeline.js";
-import { cancelJob } from "../data-source.js";
 import { StageTable } from "./stages.js";
 
 /** Returns a function that lists a job's retained stages, each in the state that it had for that job. */
@@ -32,12 +31,11 @@ function progressOf(stages: readonly Stage[]): { done: number; total: number; sh
   let done = 0;
   let total = 0;
   let reached = 0;
-  for (const { state, attempts, numTasks, rows } of stages) {
+  for (const { state, tasksDone, numTasks, rows } of stages) {
     if (state === "skipped") continue;
-    const succeeded = Math.min(attempts.succeeded, numTasks);
-    done += succeeded;
+    done += tasksDone;
     total += numTasks;
-    reached += state === "running" && rows?.share !== undefined ? rows.share * numTasks : succeeded;
+    reached += state === "running" && rows?.share !== undefined ? rows.share * numTasks : tasksDone;
   }
   return { done, total, share: reached / Math.max(total, 1) };
 }
@@ -97,6 +95,7 @@ export function JobTable({ app, jobs, groupsJobs }: { app: Overview; jobs: reado
   return (
     <Table<Row>
       label="Jobs"
+      keyOf={({ computation, jobs }) => (computation ? `computation ${computation.computationId}` : jobs[0]!.jobId)}
       empty="No job has run."
       rows={[...rows.values()].reverse()}
       columns={[
@@ -154,15 +153,5 @@ export function JobPage({ app, job }: { app: Overview; job: Job }) {
       <h2>Stages</h2>
       <StageTable stages={stages} nowMs={app.nowMs} />
     </>
-  );
-}
-
-function CancelButton({ jobId }: { jobId: number }) {
-  const [label, setLabel] = useState("Cancel job");
-  const cancel = () => cancelJob(jobId).catch((error: Error) => setLabel(`Cancel job (failed: ${error.message})`));
-  return (
-    <button type="button" class="action" onClick={cancel}>
-      {label}
-    </button>
   );
 }

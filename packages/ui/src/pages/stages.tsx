@@ -2,6 +2,7 @@ import { formatRows } from "@volley/driver/observe/row-progress.js";
 import { formatBytes, formatCount, formatDuration } from "@volley/driver/observe/units.js";
 import type { Overview, Stage, Task, TaskDetails } from "@volley/driver/ui/page-data.js";
 import { AdviceList, adviceAbout } from "../components/advice.js";
+import { CancelButton } from "../components/cancel-button.js";
 import { Details } from "../components/details.js";
 import { Profile } from "../components/flame-graph.js";
 import { RunningTasks } from "../components/running-tasks.js";
@@ -45,6 +46,7 @@ export function StageTable({ stages, nowMs }: { stages: readonly Stage[]; nowMs:
   return (
     <Table<Stage>
       label="Stages"
+      keyOf={(stage) => stage.stageId}
       rows={stages}
       columns={[
         numeric("Stage", (stage) => stage.stageId),
@@ -63,12 +65,12 @@ export function StageTable({ stages, nowMs }: { stages: readonly Stage[]; nowMs:
 }
 
 function TaskCounts({ stage }: { stage: Stage }) {
-  const { attempts, numTasks, state, rows } = stage;
+  const { attempts, tasksDone, numTasks, state, rows } = stage;
   if (state === "skipped") return <>–</>;
   const others = (["running", "failed", "killed"] as const).filter((name) => attempts[name] > 0);
   return (
     <>
-      <ProgressBar done={Math.min(attempts.succeeded, numTasks)} total={numTasks} state={state} share={rows?.share} />
+      <ProgressBar done={tasksDone} total={numTasks} state={state} share={rows?.share} />
       {others.map(
         (name) =>
           `, ${attempts[name]} ${name === "running" && (state === "unfinished" || state === "unknown") ? state : name}`,
@@ -88,12 +90,21 @@ function TaskCounts({ stage }: { stage: Stage }) {
 
 export function StagePage({ app, stage }: { app: Overview; stage: Stage }) {
   const sites = [...stage.operators, stage.name];
+  const jobs = app.jobs.filter((job) =>
+    job.stages.some((own) => own.stageId === stage.stageId && own.state !== "skipped"),
+  );
   const closures = app.closures.filter(({ site }) => sites.includes(site));
   return (
     <>
       <h1>
         Stage {stage.stageId}: {stage.name} {stage.runs > 1 && <span class="muted">ran {stage.runs} times</span>}
       </h1>
+      {jobs.map(({ jobId, name, state }) => (
+        <p key={jobId}>
+          Part of <a href={`#/jobs/${jobId}`}>{`Job ${jobId}: ${name}`}</a>{" "}
+          {state === "running" && <CancelButton jobId={jobId} />}
+        </p>
+      ))}
       <AdviceList advice={adviceAbout([stage], app.advice)} />
       <StageTable stages={[stage]} nowMs={app.nowMs} />
       <h2>Operators</h2>

@@ -91,10 +91,10 @@ function storeOptions({ s3, gcs, azure }: ResolvedOptions): StoreOptions {
   return { s3, gcs, azure };
 }
 
-/** A profile that nothing shows or saves would be lost. */
+/** Whoever asks for a profile expects to see it, which an event log alone does not offer. */
 function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
-  const { profile, uiPort, eventLogDir, reportFile, profileFile, logLevel } = options;
-  if (!profile || (uiPort ?? eventLogDir ?? reportFile ?? profileFile) !== undefined) return options;
+  const { profile, uiPort, reportFile, profileFile, logLevel } = options;
+  if (!profile || (uiPort ?? reportFile ?? profileFile) !== undefined) return options;
   if (logLevel !== "silent") writeStderr(`volley: the profile will be in ${resolve(PROFILE_REPORT)}\n`);
   return { ...options, reportFile: PROFILE_REPORT };
 }

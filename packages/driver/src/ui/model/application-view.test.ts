@@ -101,3 +101,47 @@ it("counts blocks that leave memory as evictions, except when they are unpersist
   update(2, "gone", 0);
   expect(view.overview().storage).toMatchObject([{ partitions: 2, memoryBytes: 10, diskBytes: 10, evictions: 2 }]);
 });
+
+it("counts the tasks and the rows of stages that run again after an executor is lost", () => {
+  const { view, add } = start();
+  let taskId = 0;
+  const end = (stageId: number, ...partitions: number[]) => {
+    for (const partition of partitions) {
+      const task = { taskId: taskId++, jobId: 0, stageId, partition, attempt: 0, speculative: false, executorId: "1" };
+      add({ kind: "taskEnd", ...task, outcome: "succeeded", runMs: 1, metrics: { rowsDone: 10 } });
+    }
+  };
+  const completed = (stageId: number): EventBody => ({ kind: "stageCompleted", stageId, run: 1, outcome: "succeeded" });
+  const shown = () =>
+    view.overview().stages.map(({ state, tasksDone, rows }) => [state, tasksDone, rows?.rowsDone, rows?.share]);
+  add(jobStart(0, [0, 1]), submitted(0, 0, 4));
+  end(0, 0, 1, 2, 3);
+  add(completed(0), submitted(1, 0, 4));
+  end(1, 0);
+  // The scheduler ends the run of the second stage while it waits for the lost outputs.
+  add(submitted(0, 0, 2), completed(1));
+  end(1, 1);
+  end(0, 0);
+  expect(shown()).toEqual([
+    ["running", 3, 40, undefined],
+    ["pending", 2, 20, 0.5],
+  ]);
+  end(0, 2);
+  add(completed(0), submitted(1, 0, 2));
+  end(1, 2, 3);
+  add(completed(1));
+  expect(shown().map((stage) => stage.slice(0, 3))).toEqual([0, 1].map(() => ["succeeded", 4, 40]));
+});
+
+it("shows a stream as idle only once its trigger has found no input", () => {
+  let nowMs = 0;
+  const view = new ApplicationView(() => nowMs);
+  const stream = { seq: 0, timeMs: 0, computationId: 0, library: "streaming" };
+  view.add({ ...stream, kind: "computationStart", name: "clicks", site: "" });
+  view.add({ ...stream, kind: "libraryProgress", id: "a", metrics: { numInputRows: 1, triggerIntervalMs: 30_000 } });
+  const stateAt = (timeMs: number) => {
+    nowMs = timeMs;
+    return view.overview().computations[0]?.state;
+  };
+  expect([stateAt(29_000), stateAt(41_000)]).toEqual(["running", "idle"]);
+});

@@ -1,6 +1,6 @@
 import type { EventOf } from "../../observe/events.js";
 import type { Computation, ComputationDetails, Iteration } from "../page-data.js";
-import { IDLE_AFTER_MS, withoutEmptyBatches } from "./empty-batches.js";
+import { idleAfterMs, withoutEmptyBatches } from "./empty-batches.js";
 
 /** This many finished computations are kept per library, so that a stream's queries do not displace a model's fit. */
 const FINISHED_MAX = 200;
@@ -56,10 +56,10 @@ export class ComputationsView {
   }
 
   /** A stream without input runs no batch, and so reports nothing. Only the time tells that its last rates are over. */
-  isIdle({ computationId, library, state }: Computation, nowMs: number): boolean {
+  isIdle({ computationId, library, state, lastStep }: Computation, nowMs: number): boolean {
     const entry = this.#entries.get(computationId);
     if (entry === undefined || library !== "streaming" || state !== "running") return false;
-    return entry.isInLongStep !== true && nowMs - entry.lastInputMs >= IDLE_AFTER_MS;
+    return entry.isInLongStep !== true && nowMs - entry.lastInputMs >= idleAfterMs(lastStep);
   }
 
   /** Counts a job for its computation and the enclosing ones, and returns their ids, outermost first. */

@@ -1,7 +1,11 @@
 import type { Iteration } from "../page-data.js";
 
-/** A query that has had no input for this long is shown as idle. */
-export const IDLE_AFTER_MS = 10_000;
+const IDLE_AFTER_MS = 10_000;
+
+/** Returns the time without input after which a query is shown as idle. Until its next trigger, it does not look for any. */
+export function idleAfterMs(lastBatch: Iteration | undefined): number {
+  return IDLE_AFTER_MS + (lastBatch?.metrics["triggerIntervalMs"] ?? 0);
+}
 
 /**
  * Returns the batches of a streaming query as its charts show them. A batch without input, such as the one that follows
@@ -14,7 +18,7 @@ export function withoutEmptyBatches(steps: readonly Iteration[]): Iteration[] {
   for (const [index, step] of steps.entries()) {
     const { numInputRows = 1, inputRowsPerSecond } = step.metrics;
     const sinceKeptMs = step.timeMs - (kept.at(-1)?.timeMs ?? Number.NEGATIVE_INFINITY);
-    if (numInputRows === 0 && (index < steps.length - 1 || sinceKeptMs < IDLE_AFTER_MS)) {
+    if (numInputRows === 0 && (index < steps.length - 1 || sinceKeptMs < idleAfterMs(step))) {
       skipped++;
       continue;
     }
@@ -26,9 +30,16 @@ export function withoutEmptyBatches(steps: readonly Iteration[]): Iteration[] {
   return kept;
 }
 
-/** Returns the points that continue the chart of an idle query's rates, at zero from its last batch until now. */
-export function idleSteps(steps: readonly Iteration[], nowMs: number): Iteration[] {
-  const last = steps.at(-1);
+/**
+ * Adds the points that keep the chart of a query's rates at zero while it had no input: between two batches, and from the
+ * last one until `idleUntilMs`, if it is idle now.
+ */
+export function withPauses(steps: readonly Iteration[], idleUntilMs: number | undefined): Iteration[] {
   const metrics = { inputRowsPerSecond: 0, processedRowsPerSecond: 0 };
-  return last === undefined ? [] : [last.timeMs, nowMs].map((timeMs) => ({ timeMs, metrics }));
+  return steps.flatMap((step, index) => {
+    const next = steps[index + 1];
+    const endMs = next === undefined ? idleUntilMs : next.timeMs - (next.metrics["durationMs"] ?? 0);
+    if (endMs === undefined || (next !== undefined && endMs - step.timeMs < idleAfterMs(step))) return [step];
+    return [step, { timeMs: step.timeMs, metrics }, { timeMs: endMs, metrics }];
+  });
 }

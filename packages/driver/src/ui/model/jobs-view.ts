@@ -1,6 +1,6 @@
 import type { EventOf } from "../../observe/events.js";
 import { evictFinished } from "../../observe/retention.js";
-import { RowProgress } from "../../observe/row-progress.js";
+import { RowProgress, type RowSummary } from "../../observe/row-progress.js";
 import { type Bar, type Job, METRICS, type Stage, type State, type Task } from "../page-data.js";
 import { StageTasks } from "./stage-tasks.js";
 
@@ -18,11 +18,17 @@ interface JobEntry {
   readonly skipped: Set<number>;
 }
 
+interface StageRows {
+  readonly progress: RowProgress;
+  /** The partitions whose rows have been counted. Undefined once all have, after which the stage's counts stay as they are. */
+  counted: Set<number> | undefined;
+}
+
 /** The jobs and stages of an application. */
 export class JobsView {
   readonly #jobs = new Map<number, JobEntry>();
   readonly #stages = new Map<number, Stage>();
-  readonly #rows = new WeakMap<Stage, RowProgress>();
+  readonly #rows = new WeakMap<Stage, StageRows>();
   readonly #tasks = new Map<number, StageTasks>();
   /** The slowest of the finished stages, slowest first. */
   #slowest: Stage[] = [];
@@ -55,7 +61,7 @@ export class JobsView {
 
   stagePlanned({ stageId, name, tasks, parentIds, operators }: Omit<EventOf<"stagePlanned">, "kind">): Stage {
     const stage: Stage = {
-      ...{ stageId, name, numTasks: tasks, parentIds, operators, state: "pending", runs: 0 },
+      ...{ stageId, name, numTasks: tasks, parentIds, operators, state: "pending", runs: 0, tasksDone: 0 },
       attempts: { running: 0, succeeded: 0, failed: 0, killed: 0 },
       totals: { rowsRead: 0, bytesRead: 0, shuffleBytesRead: 0, shuffleBytesWritten: 0, spilledBytes: 0 },
     };
@@ -70,7 +76,11 @@ export class JobsView {
     stage.endMs = undefined;
     stage.state = "running";
     stage.runs++;
-    this.#rows.set(stage, new RowProgress(event));
+    // A later run has only the tasks whose outputs are missing.
+    stage.tasksDone = Math.max(0, stage.numTasks - event.tasks);
+    if (stage.rows !== undefined) stage.rows = withoutEstimate(stage.rows);
+    if (this.#rows.get(stage)?.counted === undefined)
+      this.#rows.set(stage, { progress: new RowProgress(event), counted: stage.runs === 1 ? new Set() : undefined });
     // A skipped stage runs after all if its output is lost.
     for (const jobId of event.jobIds) this.#jobs.get(jobId)?.skipped.delete(stageId);
     if (!this.#tasks.has(stageId)) this.#tasks.set(stageId, new StageTasks());
@@ -88,6 +98,14 @@ export class JobsView {
   stageCompleted({ stageId, outcome, timeMs }: EventOf<"stageCompleted">): void {
     const stage = this.#stages.get(stageId);
     if (stage === undefined) return;
+    // The scheduler also ends the run of a stage that has to wait while lost outputs are computed again.
+    const isRerun = ({ state, runs }: Stage) => state === "running" && runs > 1;
+    if (outcome === "succeeded" && stage.tasksDone < stage.numTasks && this.#stages.values().some(isRerun)) {
+      stage.state = "pending";
+      return;
+    }
+    const rows = this.#rows.get(stage);
+    if (rows !== undefined && outcome === "succeeded") rows.counted = undefined;
     const lastJob = outcome === "failed" ? this.#lastJobOf(stageId) : undefined;
     stage.state = lastJob?.state === "cancelled" ? "cancelled" : outcome;
     stage.endMs = timeMs;
@@ -98,11 +116,13 @@ export class JobsView {
 
   taskProgressed(event: EventOf<"taskProgress" | "taskEnd">): void {
     const stage = this.#stages.get(event.stageId);
-    const progress = stage && this.#rows.get(stage);
-    if (stage?.state !== "running" || progress === undefined) return;
-    progress.add(event);
-    const rows = progress.summary();
-    if (rows !== undefined) stage.rows = rows;
+    const { progress, counted } = (stage && this.#rows.get(stage)) ?? {};
+    if ((stage?.state !== "running" && stage?.state !== "pending") || progress === undefined) return;
+    const isSuccess = event.kind === "taskEnd" && event.outcome === "succeeded";
+    progress.add(isSuccess && counted?.has(event.partition) ? { ...event, outcome: "ignored" } : event);
+    if (isSuccess) counted?.add(event.partition);
+    const rows = counted && progress.summary();
+    if (rows !== undefined) stage.rows = stage.runs === 1 ? rows : withoutEstimate(rows);
   }
 
   taskEnded(event: EventOf<"taskEnd">, bar: Bar): void {
@@ -112,6 +132,7 @@ export class JobsView {
     const task = taskOf(event);
     this.#tasks.get(event.stageId)?.add(task, bar);
     if (bar.state === "succeeded") {
+      stage.tasksDone = Math.min(stage.tasksDone + 1, stage.numTasks);
       for (const name of METRICS) stage.totals[name] += task[name];
     }
   }
@@ -122,7 +143,7 @@ export class JobsView {
 
   progressOf(stageId: number, taskId: number): EventOf<"taskProgress"> | undefined {
     const stage = this.#stages.get(stageId);
-    return stage && this.#rows.get(stage)?.reportOf(taskId);
+    return stage && this.#rows.get(stage)?.progress.reportOf(taskId);
   }
 
   tasksOf(stageId: number): StageTasks | undefined {
@@ -141,7 +162,7 @@ export class JobsView {
   stages(): Stage[] {
     const isBusy = this.#isBusy();
     return [...this.#stages.values()].map((stage) => {
-      const slowRowMs = stage.state === "running" ? this.#rows.get(stage)?.slowRowMs() : undefined;
+      const slowRowMs = stage.state === "running" ? this.#rows.get(stage)?.progress.slowRowMs() : undefined;
       if (slowRowMs !== undefined) return { ...stage, slowRowMs };
       return stage.state === "pending" && !isBusy ? { ...stage, state: "not run" } : stage;
     });
@@ -192,6 +213,11 @@ export class JobsView {
       return { stageId, state: stage === undefined || isFromEarlierJob ? "pending" : stage.state };
     });
   }
+}
+
+/** The share by rows would count the partitions whose outputs were lost, so a later run is measured by its tasks. */
+function withoutEstimate(rows: RowSummary): RowSummary {
+  return { ...rows, share: undefined, leftMs: undefined };
 }
 
 /** The scheduler may report the end of a job before the end of its stages. */
