@@ -64,7 +64,7 @@ export { dropDelta } from "./delta/drop-table.js";
 /** @internal */
 export { deltaCommitInfos, deltaHistory } from "./delta/history.js";
 /** @internal */
-export { hasJson } from "./delta/new-columns.js";
+export { hasJson, similarColumn } from "./delta/new-columns.js";
 /** @internal */
 export { currentVersion, type DeltaTarget, existingState, openDelta } from "./delta/open-delta.js";
 /** @internal */

@@ -222,3 +222,39 @@ it.each([true, false])(
     await expect(save({ shop: { name: "b" } })).rejects.toThrow(/"shop.name" differs .* "shop.Name" only in case/);
   },
 );
+
+it.each([true, false])("adds no column that differs only by spaces, with mergeSchema: %s", async (mergeSchema) => {
+  const path = newPath();
+  const options = { mode: "append", mergeSchema } as const;
+  await rdd({ id: 1, total: 5, shop: { name: "a" } }).saveAsDeltaTable(path);
+  const named = await SqlSession.create(vc, { tables: { sales: path } });
+  const row = { id: 2, " Total": 7 };
+  const frame = session.createDataFrame([row]);
+  const stream = async () => {
+    const source = memorySource<object>();
+    source.addData([row]);
+    const sink = deltaSink(path, { mergeSchema });
+    const settings = { sink, checkpointLocation: newPath(), trigger: { availableNow: true } } as const;
+    await (await readStream(vc, source).writeStream(settings)).awaitTermination();
+  };
+  const merge = () => {
+    const all = tableOf(path).alias("t").merge(frame.alias("s"), "t.id = s.id").whenNotMatchedInsertAll();
+    return (mergeSchema ? all.withSchemaEvolution() : all).execute();
+  };
+  const routes = [
+    () => rdd(row).saveAsDeltaTable(path, options),
+    () => rdd({ id: 2, shop: { "name ": "b" } }).saveAsDeltaTable(path, options),
+    () => frame.write.delta(path, options),
+    () => tableOf(path).upsert(rdd(row), { key: "id", mergeSchema }),
+    () => tableOf(path).upsert(frame, { key: "id", mergeSchema }),
+    () => named.execute("ALTER TABLE sales ADD COLUMNS (`total ` INT)"),
+    merge,
+    stream,
+  ];
+  for (const route of routes) {
+    const { message } = await failureOf(route());
+    expect(message).toMatch(/differs from the table's column "(total|shop.name)" only in case or spaces/);
+    expect(message).not.toMatch(/mergeSchema|evolution/);
+  }
+  expect(await read(path)).toEqual([{ id: 1, total: 5, shop: { name: "a" } }]);
+});

@@ -21,9 +21,8 @@ import type { FormatWriter } from "../write/format-writer.js";
 import { PartFile, PartitionedFiles } from "../write/part-files.js";
 import { requireRecord, unsavableRow } from "../write/row-mismatch.js";
 import { statisticsOfFooter } from "./file-statistics.js";
-import { lacksColumn } from "./new-columns.js";
+import { lacksColumn, similarColumn } from "./new-columns.js";
 import { partitionOf, textOfValue } from "./partition-values.js";
-import { isSameName } from "./table-schema.js";
 import type { DeltaFileLayout, DeltaPartitionOfFile, WrittenDeltaFile } from "./transaction-types.js";
 
 /** What tasks must know to write rows to a table. It is plain data. */
@@ -140,20 +139,15 @@ export function explainingUnknownFields(method: string, add: (row: unknown) => v
         ? unknownField(row, { kind: "struct", fields }, "")
         : undefined;
       if (unknown === undefined) throw error;
-      const { name, similar } = unknown;
-      if (similar === undefined) throw unsavableRow(lacksColumn(method, name, fields));
-      throw unsavableRow(
-        `the field "${name}" differs from the table's column "${similar}" only in case, and a Delta table cannot have ` +
-          `both. Rename the field to "${similar}"`,
-      );
+      throw unsavableRow(unknown.problem ?? lacksColumn(method, unknown.name, fields));
     }
   };
 }
 
 interface UnknownField {
   readonly name: string;
-  /** The column whose name differs only in case. */
-  readonly similar: string | undefined;
+  /** See `similarColumn`. */
+  readonly problem: string | undefined;
 }
 
 function unknownField(value: unknown, type: TableType, path: string): UnknownField | undefined {
@@ -168,8 +162,7 @@ function unknownField(value: unknown, type: TableType, path: string): UnknownFie
     .map((name) => {
       const field = type.fields.find((each) => each.name === name);
       if (field !== undefined) return unknownField(value[name], field.type, childPath(path, name));
-      const similar = type.fields.find((each) => isSameName(each.name, name));
-      return { name: childPath(path, name), similar: similar && childPath(path, similar.name) };
+      return { name: childPath(path, name), problem: similarColumn(name, type.fields, path) };
     })
     .find((name) => name !== undefined);
 }

@@ -164,7 +164,7 @@ function mappingMetadata(id: number, physicalName: string): Record<string, unkno
  * Returns the table with the fields that it lacks added at the end of their structs, or the same table if there are none.
  * Existing columns keep their types, against which the values are checked when they are written.
  *
- * @throws INVALID_DATA for a new field, unless `mergeSchema` is set
+ * @throws INVALID_DATA for a new field, unless `mergeSchema` is set and its struct has no `similarColumn`
  */
 export function withNewFields(
   method: string,
@@ -193,7 +193,9 @@ export function withNewFields(
     });
     for (const field of added) {
       const name = childPath(at, field.name);
-      if (!mergeSchema) throw new VolleyError("INVALID_DATA", `${method}: ${lacksColumn(method, name, table.columns)}`);
+      const problem = similarColumn(field.name, json.fields, at);
+      if (problem !== undefined || !mergeSchema)
+        throw new VolleyError("INVALID_DATA", `${method}: ${problem ?? lacksColumn(method, name, table.columns)}`);
       // The feature would raise the protocol, and lock out the table's older readers.
       if (hasLocalTimestamp(field.type) && table.protocol.readerFeatures?.includes("timestampNtz") !== true)
         throw new VolleyError(
@@ -231,6 +233,20 @@ export function withOtherColumns(
 /** An upsert has no option `schema`. */
 export function schemaAdvice(method: string): string {
   return method === "upsert" ? "Create the table with a save that has a schema" : "Pass a schema";
+}
+
+/**
+ * Returns the problem if a field that has no column differs from one of `stored` only in case or spaces, as " Total" does from
+ * "total". A new column would divide the values between the two. `path` is that of their struct.
+ */
+export function similarColumn(name: string, stored: readonly { name: string }[], path = ""): string | undefined {
+  const withoutSpaces = (text: string) => text.replace(/\s/g, "");
+  const similar = stored.find((field) => isSameName(withoutSpaces(field.name), withoutSpaces(name)));
+  if (similar === undefined) return undefined;
+  return (
+    `the field "${childPath(path, name)}" differs from the table's column "${childPath(path, similar.name)}" only in case or ` +
+    `spaces, so it cannot get a column of its own. Rename it to "${similar.name}"`
+  );
 }
 
 export function lacksColumn(method: string, name: string, columns: readonly TableField[]): string {

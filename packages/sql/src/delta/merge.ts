@@ -15,6 +15,7 @@ import {
   plannedSnapshot,
   planTable,
   readsOfTable,
+  similarColumn,
   type TableField,
 } from "volley/formats";
 import type { InputListing } from "volley/internal";
@@ -214,9 +215,11 @@ function planMerge(opened: DeltaTarget, { clauses, evolvesSchema, targetQualifie
   }
   const missing = target.columns.find((column) => !source.columns.some(({ name }) => isSameName(name, column.name)));
   if (!assignsAll || missing === undefined) return planTable(opened, []);
+  const similar = source.columns.map(({ name }) => similarColumn(name, [missing])).find(Boolean);
   throw new VolleyError(
     "SQL_ANALYSIS",
-    `the merge assigns all columns, but its source lacks "${missing.name}". List the columns, or use schema evolution`,
+    similar ??
+      `the merge assigns all columns, but its source lacks "${missing.name}". List the columns, or use schema evolution`,
   );
 }
 
