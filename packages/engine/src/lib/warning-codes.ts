@@ -60,7 +60,7 @@ export const WARNINGS = {
   STATE_TYPE_CHANGED: { kind: "loss", doc: "The values of a stream's state differ in type from the stored ones. Handle both, and pass `allowChanges`." },
   BATCH_ALREADY_WRITTEN: { kind: "error", doc: "`postgresSink` got no `batchTimeMs`, so it could skip a new batch as a written one. Pass the whole third argument on to `addBatch`." },
   CHECKPOINT_REQUIRED: { kind: "error", doc: "Each run of a stream would append all of its input again. Pass `checkpointLocation`." },
-  STREAM_FILE_GROWN: { kind: "error", doc: "A file has grown, and a stream cannot read only its new rows. Give `fileSource` the option `grownFiles`." },
+  STREAM_FILE_GROWN: { kind: "error", doc: "A file has grown, and a stream cannot read only its new rows. Give `fileSource` the option `grownFiles`, or a pattern that matches the rotated log." },
   STATE_INCOMPATIBLE: { kind: "error", doc: "The keys of a stream differ in type from the stored ones, or a stored value has become NaN. Convert the keys, or handle the older values." },
   EVENT_TIME_INVALID: { kind: "error", doc: "The first event times of a stream are seconds, or are all null. Give them in milliseconds, from the right field." },
   WATERMARK_MIXES_PARTITIONS: { kind: "error", doc: "One watermark for several Kafka partitions would drop the rows of a slower one. Call `withWatermark` directly on the source's stream." },

@@ -170,6 +170,11 @@ export class SlotIo implements TaskIo {
 
   readFile(split: FileSplit): Iterable<Uint8Array> {
     this.state.inputFile = split.path;
+    if (split.compressed !== undefined) {
+      const { codec, size } = split.compressed;
+      const whole = { ...split, compressed: undefined, codec, fileLength: size, reusesBuffer: false };
+      return sliceChunks(this.readFile(whole), split.start, split.fileLength);
+    }
     if (split.codec === undefined) currentScan().storedPerByte = 1;
     if (split.codec === undefined) return this.#readStored(split);
     // A compressed file is always read whole.
@@ -179,6 +184,7 @@ export class SlotIo implements TaskIo {
   }
 
   hasLocalFile(split: FileSplit): boolean {
+    if (split.compressed !== undefined) return false;
     // A native library would read past the end of a prefix.
     return !isRemote(split.path) && parseVersion(split.version).hash === undefined && seesInput(split);
   }
@@ -324,5 +330,16 @@ export class SlotIo implements TaskIo {
     if (location.at === "disk") return readBlockFile(location, allocateShared);
     recordBorrowedBytes(location.bytes.byteLength);
     return location.bytes;
+  }
+}
+
+/** Yields the bytes from the offset `start` up to `end`. */
+function* sliceChunks(chunks: Iterable<Uint8Array>, start: number, end: number): Generator<Uint8Array> {
+  let position = 0;
+  for (const chunk of chunks) {
+    const part = chunk.subarray(Math.max(0, start - position), end - position);
+    if (part.length > 0) yield part;
+    position += chunk.length;
+    if (position >= end) return;
   }
 }

@@ -38,6 +38,7 @@ export {
 export { canonicalEncoding, singleByteDecoder } from "@volley/engine/runtime/text/text-encodings.js";
 export { checkedPayload, withChecksum } from "@volley/storage/checksums/checksum.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
+export { hashChunks } from "@volley/storage/local/contents-hash.js";
 export { join as joinPath, pathOfFileUrl } from "@volley/storage/paths.js";
 export { requireFromPeer, requirePeer } from "@volley/storage/peers/require-peer.js";
 export { scanFileRange } from "./csv-boundaries.js";

@@ -120,8 +120,8 @@ export function* readFileLines({ file, start, length }: FileRange, decoding?: Te
 }
 
 function splitOf(file: InputFile, start: number, length: number): FileSplit {
-  const { path, url, size, version, isSequential, signature, credentialsId } = file;
-  return { path, url, start, length, fileLength: size, version, isSequential, signature, credentialsId };
+  const { path, url, size, version, isSequential, signature, credentialsId, compressed } = file;
+  return { path, url, start, length, fileLength: size, version, isSequential, signature, credentialsId, compressed };
 }
 
 function taskIo(caller: string): TaskIo {

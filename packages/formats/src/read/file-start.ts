@@ -26,7 +26,7 @@ export async function readFileStart(
   const stored = { ...file, encoding: undefined };
   // Only tasks can decompress.
   const chunks =
-    file.codec === undefined
+    (file.codec ?? file.compressed) === undefined
       ? [await fileSystem(context).readRange(stored, 0, length)]
       : await collect(
           createSource(context, [stored], decompressStart.bind(undefined, length), { name: "inferSchema" }),

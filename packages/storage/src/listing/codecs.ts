@@ -32,6 +32,11 @@ export function codecOf(path: string): FileSplit["codec"] {
   );
 }
 
+/** @internal Like `codecOf`, but returns undefined for a format that Volley cannot decompress. */
+export function supportedCodecOf(path: string): FileSplit["codec"] {
+  return EXTENSION_TO_CODEC.get(extensionOf(path));
+}
+
 /** Throws FILE_UNSUPPORTED if the name is that of a compressed file. */
 export function requireUncompressed(path: string): void {
   const extension = extensionOf(path);

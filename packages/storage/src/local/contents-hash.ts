@@ -43,6 +43,19 @@ export function hashOpenFile(descriptor: number, size: number): string {
   return digestOf(hash);
 }
 
+/** @internal Like `hashContents`, for the chunks of a file. */
+export function hashChunks(chunks: Iterable<Uint8Array>, size: number): string {
+  const hash = createHash("sha256");
+  const blocks = [...blocksOf(size)];
+  let offset = 0;
+  for (const chunk of chunks) {
+    for (const { position, length } of blocks)
+      hash.update(chunk.subarray(Math.max(0, position - offset), Math.max(0, position + length - offset)));
+    offset += chunk.length;
+  }
+  return digestOf(hash);
+}
+
 function* blocksOf(size: number): Generator<{ position: number; length: number }> {
   const step = Math.max(BLOCK_BYTES, (size - BLOCK_BYTES) / (SAMPLED_BLOCKS - 1));
   for (let index = 0; index < SAMPLED_BLOCKS && index * step < size; index++) {

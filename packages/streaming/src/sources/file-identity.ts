@@ -15,10 +15,24 @@ export interface ReadFile {
   readonly inode?: string | undefined;
   /** The size and a hash of the contents, which a copy of the file has too. */
   readonly contents?: string | undefined;
-  /** Set if the file has grown: the `contents` that earlier batches have read, and the offset of the next line. */
-  readonly continues?: { readonly contents: string; readonly firstByte: number } | undefined;
+  /** Set if earlier batches have read the start of the file. */
+  readonly continues?: Rest | undefined;
+  /** Set if only the start of the file has been read, in the file that it was rotated from. */
+  readonly unread?: Rest | undefined;
+  /** Set if the file was not read, because another one has all its bytes. */
+  readonly isCopy?: boolean | undefined;
   /** Set if the file has another name now, so that a new one under this path does not replace it. */
   readonly isRenamed?: boolean | undefined;
+}
+
+/** What follows the bytes of a file that were read. In a compressed file, all fields describe the decompressed bytes. */
+export interface Rest {
+  /** The `ReadFile.contents` of the bytes that were read. */
+  readonly contents: string;
+  /** The offset of the next line. It is undefined if the last line that was read has become longer, and in UTF-16. */
+  readonly firstByte: number | undefined;
+  /** The size of the whole file. Only compressed files need it, and the log of 0.1.0 lacks it. */
+  readonly size?: number | undefined;
 }
 
 const OPEN_FILES_MAX = 32;
@@ -30,6 +44,11 @@ function versionOf({ version, modifiedMs }: InputFile): string {
 /** Whether the listing alone shows that a file is the one that was read. */
 export function isUntouched(file: InputFile, read: ReadFile): boolean {
   return read.version === versionOf(file) && read.inodeStamp === file.inodeStamp;
+}
+
+/** Returns the time at which a file that was read had been modified, in epoch milliseconds. */
+export function modifiedMsOf({ version }: ReadFile): number {
+  return Number(version.split(" ").at(-1));
 }
 
 /** Whether a file is the same as before, except that its permissions may have changed, or that it was restored with its time. */

@@ -11,7 +11,8 @@ import { NO_FINDINGS, readRecordFiles } from "volley/formats";
 import { isCloudUrl } from "volley/internal";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
-import { FileReader, type FileSettings, listDirectory } from "./file-reader.js";
+import { type FileSettings, listDirectory } from "./file-listing.js";
+import { FileReader } from "./file-reader.js";
 import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
 
 /** The options of `fileSource`. */
@@ -25,6 +26,7 @@ export interface FileSourceOptions {
   /**
    * What to do with a file that has grown after an unfinished line, or that is compressed or binary and has grown: read all
    * of its rows again, or none of the new ones. By default it fails the query. Of other files, the new lines are read.
+   * `"ignore"` also does without the last lines of a log that is rotated to a name outside the pattern.
    */
   readonly grownFiles?: "reread" | "ignore" | undefined;
 }
@@ -41,7 +43,7 @@ export type RecordSourceOptions<T> = FileSourceOptions &
 
 /**
  * Creates a source of the lines of each new file in a directory, oldest file first. Of a local file that grows, the new
- * lines are read, also after it is renamed. Write any other file under another name, and rename it when it is complete.
+ * lines are read, also after it is renamed or rotated. Write any other file under another name, and rename it when it is complete.
  * Subdirectories are ignored with a warning, as are, silently,
  * empty files and names that start with `.` or `_`. A file that replaces another is new, unless it has the same contents. Compressed files are decompressed as in `textFile`.
  *
@@ -111,7 +113,9 @@ class FileSource extends BuiltInSource<unknown> {
     const { format, readerOptions } = settings;
     const { schema, columns } = readerOptions as ReadColumnsOptions<unknown>;
     this.hasPlainFiles = format !== undefined && format !== "arrow" && schema === undefined && columns === undefined;
-    this.locations = [locationOf(settings.path)];
+    // A checkpoint of `*.log` stays valid for `*.log*`, which also matches the rotated logs.
+    const location = locationOf(settings.path);
+    this.locations = [...new Set([location, location.replace(/(?<=[^/\\*])\*$/, "")])];
     this.#settings = settings;
   }
 

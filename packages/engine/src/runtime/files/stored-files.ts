@@ -11,6 +11,11 @@ export interface InputFile {
   readonly onlyRows?: readonly number[] | undefined;
   /** @internal The offset of the first line to read, if a stream has read the lines before it. The file is plain text. */
   readonly firstByte?: number | undefined;
+  /**
+   * @internal Set to read a compressed file like a plain one, from any offset. `size` then counts the decompressed bytes
+   * to read, and there is no `codec`. Each read decompresses the file from its start.
+   */
+  readonly compressed?: { readonly codec: InputCodec; readonly size: number } | undefined;
   /** An absolute path or a URL. Use it in messages and for the file's extension, but never open it. */
   readonly path: string;
   /** The complete HTTP URL, if it has a user or a query, which `path` omits because they may be secret. Never show it. */

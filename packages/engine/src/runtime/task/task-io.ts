@@ -36,6 +36,8 @@ export interface FileSplit {
   readonly isSequential?: boolean | undefined;
   readonly signature?: string | undefined;
   readonly credentialsId?: string | undefined;
+  /** @internal See `InputFile.compressed`. */
+  readonly compressed?: { readonly codec: InputCodec; readonly size: number } | undefined;
   /** The number of bytes per read. The default suits reading sequentially to the end. */
   readonly chunkBytes?: number | undefined;
   /** Whether a chunk may overwrite the one before it. */

@@ -1,0 +1,82 @@
+/** Lists the files of a `fileSource`. */
+
+import { stat } from "node:fs/promises";
+import {
+  type EncodingOptions,
+  type FileFormat,
+  type ReadCsvOptions,
+  type ReadRecordsOptions,
+  type VolleyContext,
+  VolleyError,
+} from "volley";
+import { fileSystem, type InputFile } from "volley/extend";
+import { canonicalEncoding, singleByteDecoder, supportedCodecOf } from "volley/internal";
+import { locationOf, type ReaderContext } from "./source.js";
+
+export interface FileSettings {
+  readonly path: string;
+  readonly maxFiles: number;
+  readonly ignoreMissingFiles: boolean;
+  readonly grownFiles: "reread" | "ignore" | undefined;
+  /** Undefined for lines of text. */
+  readonly format: FileFormat | undefined;
+  readonly readerOptions: ReadRecordsOptions<unknown> & EncodingOptions;
+}
+
+/** Whether each record is made of whole lines, whose bytes can be read without those before them. */
+export function readsLines({ format, readerOptions }: FileSettings): boolean {
+  const { multiLine, encoding = "utf-8" } = readerOptions as ReadCsvOptions<unknown>;
+  const canonical = canonicalEncoding(encoding) ?? encoding;
+  if (canonical !== "utf-8" && singleByteDecoder(canonical) === undefined) return false;
+  return format === undefined || format === "csv" || (format === "json" && multiLine !== true);
+}
+
+/** Returns the files sorted by path. */
+export async function listDirectory(
+  context: VolleyContext,
+  { path, format, readerOptions }: FileSettings,
+  mayBeMissing: boolean,
+  onSkipped?: (path: string) => void,
+): Promise<InputFile[]> {
+  try {
+    return await fileSystem(context).listFiles(path, {
+      subdirectories: format === undefined ? "skip" : "onlyPartitions",
+      includeHidden: readerOptions.includeHidden,
+      isStream: true,
+      onSkipped,
+    });
+  } catch (error) {
+    if (mayBeMissing && VolleyError.is(error, "FILE_NOT_FOUND")) return [];
+    throw error;
+  }
+}
+
+/** Returns the local files that the source does not match, in the directories of its pattern or of its only file. */
+export async function listOutside(context: VolleyContext, settings: FileSettings): Promise<InputFile[]> {
+  const location = locationOf(settings.path);
+  if (location.includes("://") || (await stat(location).catch(() => undefined))?.isDirectory()) return [];
+  const options = { subdirectories: "skip", raw: true, isUnchecked: true, isStream: true } as const;
+  const beside = await fileSystem(context)
+    .listFiles(location.replace(/[^/\\]*$/, "*"), options)
+    // A query needs no permission for the files that it does not read.
+    .catch((error: unknown) => (VolleyError.is(error) ? [] : Promise.reject(error)));
+  const matched = new Set((await listDirectory(context, settings, true)).map(({ path }) => path));
+  return beside
+    .filter(({ path }) => !matched.has(path))
+    .map((file) => ({ ...file, codec: supportedCodecOf(file.path) }));
+}
+
+/** Fails the query for the unread lines of a file from `listOutside`, unless its options do without them. */
+export function refuseLinesOutside({ warn }: ReaderContext, settings: FileSettings, { path }: InputFile): void {
+  if (settings.grownFiles === "ignore") return;
+  warn(
+    "STREAM_FILE_GROWN",
+    `cannot read the last lines of a file that has become ${path}, because ${settings.path} does not match that name. Restart ` +
+      `with ${settings.path}*, or rename the file so that it matches. To do without those lines, pass grownFiles: "ignore"`,
+  );
+}
+
+/** `textFile` takes an existing path literally, unless it contains an asterisk. */
+export function escapeWildcards(path: string): string {
+  return path.includes("*") ? path.replace(/[*?[\]{},\\]/g, "\\$&") : path;
+}

@@ -1,0 +1,98 @@
+/** Finds the bytes that were read of a local file under another name, such as those of `app.log` in `app.log.1.gz`. */
+
+import { stat } from "node:fs/promises";
+import type { InputFile } from "volley/extend";
+import { identify, isUntouched, modifiedMsOf, type ReadFile, type Rest, sizeOf } from "./file-identity.js";
+import { findRest, hasGrown } from "./grown-files.js";
+import { formerNames, withoutCompression } from "./rotated-names.js";
+import type { ReaderContext } from "./source.js";
+
+export interface Move {
+  readonly file: InputFile;
+  /** Undefined if the file was only renamed. */
+  readonly rest?: Rest;
+}
+
+/** A compressed file keeps the time of its source, but perhaps only in whole seconds, which FAT rounds to even ones. */
+const TIME_TOLERANCE_MS = 2000;
+
+/**
+ * Returns the listed file of each read one that has left its place. It has the same inode and start, or else a rotated name
+ * and all the bytes that were read. Of two of `files` with one path, the later one describes that path.
+ */
+export async function findMoved(
+  query: ReaderContext,
+  listing: readonly InputFile[],
+  files: readonly ReadFile[],
+): Promise<Map<ReadFile, Move>> {
+  const pathToFile = new Map(listing.map((file) => [file.path, file]));
+  const present = files.filter((read) => read.inode !== undefined && !read.isRenamed);
+  const moves = await findRenamed(pathToFile, present);
+  const renamed = new Set(Array.from(moves.values(), ({ file }) => file));
+  const pathToReads = Map.groupBy(present, ({ path }) => path);
+  const unknown = listing.filter((file) => {
+    const read = pathToReads.get(file.path)?.at(-1);
+    const isBeingCompressed = file.codec !== undefined && pathToFile.has(withoutCompression(file.path));
+    return !(read && isUntouched(file, read)) && !renamed.has(file) && !isBeingCompressed;
+  });
+  // Logs may begin alike. The first to be rotated is the oldest or has the highest number, and the longest match is the best.
+  for (const file of unknown.reverse().sort(byAge)) {
+    const candidates = formerNames(file.path).flatMap((name) => pathToReads.get(name) ?? []);
+    if (candidates.length === 0 || (await isInPlace(file, pathToReads.get(file.path)?.at(-1)))) continue;
+    for (const read of candidates.sort((a, b) => sizeOf(b.unread ?? b) - sizeOf(a.unread ?? a))) {
+      const isTooOld = file.codec !== undefined && (file.modifiedMs ?? 0) < modifiedMsOf(read) - TIME_TOLERANCE_MS;
+      if (isTooOld || moves.has(read) || (await isInPlace(pathToFile.get(read.path), read))) continue;
+      const rest = await findRest(query, file, (read.unread ?? read).contents);
+      // What follows the bytes of a copy is a later copy, whose lines are read in the original.
+      if (rest === undefined || (read.isCopy && rest.firstByte !== rest.size)) continue;
+      moves.set(read, { file, rest });
+      break;
+    }
+  }
+  return moves;
+}
+
+/** Whether the file under the path of one that was read is still that one, although it may have grown or been restored. */
+export async function isInPlace(file: InputFile | undefined, read: ReadFile | undefined): Promise<boolean> {
+  if (file === undefined || read === undefined || read.isRenamed) return false;
+  if (isUntouched(file, read)) return true;
+  const { inode, version, contents } = await identify(file);
+  if (contents === read.contents) return inode === read.inode || version === read.version;
+  return inode === read.inode && !read.isCopy && hasGrown(file, read.contents);
+}
+
+/** Whether a rotation is under way, so that comparisons may have looked at another file than the listed one. */
+export async function hasMovedSinceListing(file: InputFile): Promise<boolean> {
+  const found = await stat(file.path).catch(() => undefined);
+  return String(found?.ino) !== inodeNumber(file) || (file.codec !== undefined && found?.size !== file.size);
+}
+
+export function byAge(a: InputFile, b: InputFile): number {
+  return (a.modifiedMs ?? 0) - (b.modifiedMs ?? 0);
+}
+
+async function findRenamed(pathToFile: ReadonlyMap<string, InputFile>, files: readonly ReadFile[]) {
+  const inodeToLeft = new Map<string | undefined, ReadFile>();
+  for (const read of files) {
+    const inode = inodeNumber(read);
+    if (inode !== undefined && inode !== inodeNumber(pathToFile.get(read.path))) inodeToLeft.set(inode, read);
+  }
+  const renamed = new Map<ReadFile, Move>();
+  for (const file of inodeToLeft.size > 0 ? pathToFile.values() : []) {
+    const read = inodeToLeft.get(inodeNumber(file));
+    if (read !== undefined && (await isRenamed(file, read))) renamed.set(read, { file });
+  }
+  return renamed;
+}
+
+function inodeNumber({ inodeStamp }: Pick<InputFile, "inodeStamp"> = {}): string | undefined {
+  return inodeStamp?.slice(0, inodeStamp.indexOf("-"));
+}
+
+async function isRenamed(file: InputFile, read: ReadFile): Promise<boolean> {
+  const current = await identify(file);
+  if (read.inode === undefined || current.inode !== read.inode) return false;
+  if (current.contents !== read.contents) return hasGrown(file, read.contents);
+  // A new file can get the number of a deleted one. If the file system has no creation times, they are 0.
+  return current.version === read.version || !read.inode.endsWith(" 0");
+}
