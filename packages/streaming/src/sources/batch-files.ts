@@ -118,8 +118,8 @@ export class BatchFiles {
   async #hasBadRecord(part: InputFile, findings: CsvFindings | undefined): Promise<boolean> {
     const { format, readerOptions } = this.#settings;
     if (format === undefined) return false;
-    const { context, readsTimesAsText, signal } = this.#query;
-    const options = { ...readerOptions, readsTimesAsText, findings };
+    const { context, signal } = this.#query;
+    const options = { ...readerOptions, findings };
     try {
       await readRecordFiles(context, format, [part], "fileSource", options).count({ signal });
       return false;

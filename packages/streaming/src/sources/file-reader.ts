@@ -151,8 +151,8 @@ export class FileReader implements SourceReader<unknown> {
 
   /** Logs what the files of the batch add to the known formats, before any of their rows is read. */
   async #optionsOfBatch(end: Offset, format: FileFormat, inputs: readonly InputFile[]) {
-    const { context, numPartitions: minPartitions, readsTimesAsText, signal } = this.#query;
-    const options = { ...this.#settings.readerOptions, minPartitions, readsTimesAsText };
+    const { context, numPartitions: minPartitions, signal } = this.#query;
+    const options = { ...this.#settings.readerOptions, minPartitions };
     if (format !== "csv" || options.schema === undefined) return options;
     const entry = await this.#log.read(end);
     const call = { context, collect: <T>(rdd: RDD<T>) => collectStep(rdd, signal) };
