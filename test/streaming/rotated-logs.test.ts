@@ -1,6 +1,6 @@
 /** A log is rotated in each of the ways that the manual of logrotate 3.21 describes, and its stream has each line once. */
 
-import fs from "node:fs";
+import * as fs from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
@@ -149,6 +149,25 @@ it.each(["create compress", "copytruncate"])("repeats an unfinished batch after 
   await load({ sink });
   expect(sink.batches.map(({ rows }) => sorted(rows))).toEqual([["2"], ["3", "4"]]);
 });
+
+it.each(["create", "copytruncate"])(
+  "follows a log that is rotated while its tasks read it, with %s",
+  async (directive) => {
+    const { path, load } = newLog(directive);
+    // The lines fill several chunks, and later tasks open the file after the rotation.
+    fs.writeFileSync(path, [..."123456"].map((digit) => `${digit.repeat(1 << 20)}\n`).join(""));
+    const transform = (lines) =>
+      lines.map((line) => {
+        if (line[0] === "1" && !fs.existsSync(`${path}.1`)) {
+          if (directive === "create") fs.renameSync(path, `${path}.1`);
+          else fs.copyFileSync(path, `${path}.1`);
+          fs.writeFileSync(path, "7\n");
+        }
+        return line[0];
+      });
+    expect([...(await load({ transform })), ...(await load({ transform }))].join("")).toBe("1234567");
+  },
+);
 
 it("reads what copytruncate has kept of an unfinished batch", async () => {
   const { path, write, load } = newLog("");

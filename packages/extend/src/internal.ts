@@ -10,6 +10,7 @@ export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler/operator-facts.js";
 export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
+export { systemPath } from "@volley/engine/lib/files/file-names.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
 export { hideCredentials, isCredential } from "@volley/engine/lib/text/credentials.js";
 export { escapeControls } from "@volley/engine/lib/text/terminal-text.js";

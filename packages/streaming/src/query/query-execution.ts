@@ -249,7 +249,7 @@ export class QueryExecution {
         const { plan, states } = command;
         const startedAt = performance.now();
         const result = await this.#attempt(`reading and computing batch ${plan.batchId}`, () =>
-          this.#runner.run(plan, states),
+          this.#throughRotations(() => this.#runner.run(plan, states)),
         );
         this.#batch = { startedAt, ...result };
         return { kind: "ran", outcome: result.outcome };
@@ -299,6 +299,18 @@ export class QueryExecution {
         warn("RETRYING", `will repeat ${name}, with the calls of its functions, after an outage: ${error.message}`);
         for (const reader of this.#readers) await reader.awaitRecovery?.(error, performance.now() - firstFailureMs);
         await checkpoint.requireOwnership();
+      }
+    }
+  }
+
+  /** A log can be rotated while the tasks of a batch read it. They then fail, and the batch is read under the new name. */
+  async #throughRotations<T>(step: () => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await step();
+      } catch (error) {
+        if (!VolleyError.is(error, "FILE_UNREADABLE") && !VolleyError.is(error, "FILE_NOT_FOUND")) throw error;
+        if (!(await Promise.all(this.#readers.map((reader) => reader.wasRotated?.()))).includes(true)) throw error;
       }
     }
   }

@@ -20,7 +20,7 @@ import {
 } from "./file-listing.js";
 import type { FileLog } from "./file-log.js";
 import { decompressedPart, findRest, loggedPart } from "./grown-files.js";
-import { findMoved, isInPlace } from "./moved-files.js";
+import { findMoved, isInPlace, isStale, needsNewListing } from "./moved-files.js";
 import type { ChangedInput, ReaderContext } from "./source.js";
 
 type OnMissing = (file: ReadFile) => undefined;
@@ -32,6 +32,9 @@ export class BatchFiles {
   /** The files of the entry `name`, as the tasks of the last batch read them. A task fails if those bytes have changed. */
   #lastRead: { readonly name: string; readonly files: readonly ReadFile[] } | undefined;
 
+  /** Where the last read has found its files. */
+  #lastListed: readonly (readonly [ReadFile, InputFile])[] = [];
+
   constructor(query: ReaderContext, settings: FileSettings, log: FileLog) {
     this.#query = query;
     this.#settings = settings;
@@ -40,12 +43,14 @@ export class BatchFiles {
 
   forgetLastRead(): void {
     this.#lastRead = undefined;
+    this.#lastListed = [];
   }
 
   /** Returns the parts of files that the tasks read, and the listed files that have been corrected. */
   async inputsOf(end: Offset, takesBadRecords: boolean): Promise<{ inputs: InputFile[]; changed: InputFile[] }> {
     const { files, partitionValues, findings } = await this.#log.read(end);
     const listed = await this.#listBatch(end, files, (file) => this.#skipMissing(file));
+    this.#lastListed = files.flatMap((file, at) => (listed[at] ? [[file, listed[at]] as const] : []));
     const mayHaveFailed = !takesBadRecords && (!this.#log.isPending(end) || end === this.#lastRead?.name);
     const read = [...files];
     const inputs: InputFile[] = [];
@@ -66,8 +71,18 @@ export class BatchFiles {
       if (rest === undefined || rest.firstByte !== rest.size) inputs.push(this.#partOf(file, corrected));
       changed.push(listed[at]);
     }
+    if (changed.length > 0 && (await this.wasRotated())) return this.inputsOf(end, takesBadRecords);
     this.#lastRead = { name: end as string, files: read };
     return { inputs, changed };
+  }
+
+  async wasRotated(): Promise<boolean> {
+    if (!(await isStale(this.#lastListed.map(([, file]) => file)))) return false;
+    const found = await this.#select(
+      this.#lastListed.map(([read]) => read),
+      () => undefined,
+    );
+    return this.#lastListed.some(([, { path }], at) => found[at] !== undefined && found[at].path !== path);
   }
 
   async hasChanged(): Promise<boolean> {
@@ -152,7 +167,7 @@ export class BatchFiles {
    * Like `#list`, for a batch from the log. Executors can write to a checkpoint in an object store, so its paths only
    * select from the source's own files.
    */
-  async #select(files: readonly ReadFile[], onMissing: OnMissing): Promise<(InputFile | undefined)[]> {
+  async #select(files: readonly ReadFile[], onMissing: OnMissing, attempt = 1): Promise<(InputFile | undefined)[]> {
     const { context } = this.#query;
     const listing = await listDirectory(context, this.#settings, true);
     const pathToFile = new Map(listing.map((file) => [file.path, file]));
@@ -160,6 +175,8 @@ export class BatchFiles {
     const lost: ReadFile[] = [];
     for (const read of files)
       if (!moves.has(read) && !(await isInPlace(pathToFile.get(read.path), read))) lost.push(read);
+    if (await needsNewListing(attempt, lost, lost.length > 0 ? listing : []))
+      return this.#select(files, onMissing, attempt + 1);
     const outside = lost.length > 0 ? await listOutside(context, this.#settings) : [];
     for (const { file } of (await findMoved(this.#query, outside, lost)).values())
       refuseLinesOutside(this.#query, this.#settings, file);

@@ -20,11 +20,11 @@ import type { FrameReader, RowsOfFiles } from "volley/sql";
 import { sequenceOf } from "../checkpoint/retention.js";
 import type { Offset } from "../core/log-records.js";
 import { BatchFiles } from "./batch-files.js";
-import { identifyAll } from "./file-identity.js";
 import { escapeWildcards, type FileSettings, listDirectory } from "./file-listing.js";
 import { type FileEntry, FileLog } from "./file-log.js";
 import { remainingLines } from "./grown-files.js";
 import { markFilePieces } from "./pieces.js";
+import { formerNames } from "./rotated-names.js";
 import { SeenFiles } from "./seen-files.js";
 import type { ChangedInput, ReaderContext, SourceReader } from "./source.js";
 
@@ -63,22 +63,30 @@ export class FileReader implements SourceReader<unknown> {
       this.#findings = entry.findings;
     }
     this.#batchFiles.forgetLastRead();
-    const listing = this.#frozenListing ?? (await this.#listNew());
-    const { batch, hasMore } = await this.#seen.nextBatch(listing, this.#frozenListing === undefined);
+    const { listing, files, identified, hasMore } = await this.#nextBatch();
     this.#hasMore = hasMore;
-    if (batch.length === 0) return start;
-    const files = batch.map(({ file }) => file);
+    if (files.length === 0) return start;
     const { renamed } = this.#seen;
     const entry = {
-      files: (await identifyAll(files)).map((read, at) => ({
-        ...read,
-        ...(batch[at]?.continues && { continues: batch[at].continues }),
-      })),
+      files: identified,
       ...(this.#settings.format && { partitionValues: files.map((file) => file.partitionValues ?? []) }),
       ...(this.#findings && { findings: this.#findings }),
       ...(renamed.length > 0 && { renamed }),
     };
     return this.#log.plan(start, entry, () => this.#seen.existing(listing));
+  }
+
+  async #nextBatch() {
+    for (let attempt = 1; ; attempt++) {
+      const listing = this.#frozenListing ?? (await this.#listNew());
+      const batch = await this.#seen.nextBatch(listing, this.#frozenListing === undefined, attempt);
+      if (batch !== undefined) return { listing, ...batch };
+      if (this.#frozenListing === undefined) continue;
+      // The limit follows its files through a rotation, but admits no others.
+      const paths = new Set(listing.map(({ path }) => path));
+      const isAdmitted = ({ path }: InputFile) => [path, ...formerNames(path)].some((name) => paths.has(name));
+      this.#frozenListing = (await this.#listNew()).filter(isAdmitted);
+    }
   }
 
   async hasMore(): Promise<boolean> {
@@ -168,6 +176,10 @@ export class FileReader implements SourceReader<unknown> {
 
   hasChanged(): Promise<boolean> {
     return this.#batchFiles.hasChanged();
+  }
+
+  wasRotated(): Promise<boolean> {
+    return this.#batchFiles.wasRotated();
   }
 
   logRead(end: Offset, wasOffered: boolean): Promise<ChangedInput | undefined> {

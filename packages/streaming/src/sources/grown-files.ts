@@ -10,6 +10,7 @@ import {
   hashContents,
   openText,
   readFileLines,
+  systemPath,
   type TextDecoding,
 } from "volley/internal";
 import { type Rest, sizeOf } from "./file-identity.js";
@@ -55,7 +56,7 @@ export async function readStart(
   }
   const end = oldSize ?? size;
   const hash = await hashContents({ path, size: end });
-  await using handle = await open(path).catch(() => undefined);
+  await using handle = await open(systemPath(path)).catch(() => undefined);
   if (hash === undefined || handle === undefined) return undefined;
   const { buffer: head } = await handle.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
   const { buffer: seam } = await handle.read(Buffer.alloc(SEAM_BYTES), 0, SEAM_BYTES, Math.max(0, end - 1));

@@ -2,6 +2,7 @@
 
 import { stat } from "node:fs/promises";
 import type { InputFile } from "volley/extend";
+import { systemPath } from "volley/internal";
 import { identify, isUntouched, modifiedMsOf, type ReadFile, type Rest, sizeOf } from "./file-identity.js";
 import { findRest, hasGrown } from "./grown-files.js";
 import { formerNames, withoutCompression } from "./rotated-names.js";
@@ -15,6 +16,8 @@ export interface Move {
 
 /** A compressed file keeps the time of its source, but perhaps only in whole seconds, which FAT rounds to even ones. */
 const TIME_TOLERANCE_MS = 2000;
+/** A rotation has only a few steps. Files that never stop changing must not stop the query. */
+const LISTINGS_MAX = 10;
 
 /**
  * Returns the listed file of each read one that has left its place. It has the same inode and start, or else a rotated name
@@ -61,10 +64,25 @@ export async function isInPlace(file: InputFile | undefined, read: ReadFile | un
   return inode === read.inode && !read.isCopy && hasGrown(file, read.contents);
 }
 
-/** Whether a rotation is under way, so that comparisons may have looked at another file than the listed one. */
-export async function hasMovedSinceListing(file: InputFile): Promise<boolean> {
-  const found = await stat(file.path).catch(() => undefined);
-  return String(found?.ino) !== inodeNumber(file) || (file.codec !== undefined && found?.size !== file.size);
+/** Whether a local file has been moved or truncated since it was listed, so that its path has shown other bytes. */
+export async function isStale(listed: readonly InputFile[]): Promise<boolean> {
+  const hasMoved = async (file: InputFile) => {
+    const found = await stat(systemPath(file.path)).catch(() => undefined);
+    return found === undefined || String(found.ino) !== inodeNumber(file) || found.size < file.size;
+  };
+  return (await Promise.all(listed.filter(({ inodeStamp }) => inodeStamp !== undefined).map(hasMoved))).includes(true);
+}
+
+/**
+ * Whether to decide again with a new listing. The first one that lacks a known file is not trusted either, because a listing
+ * misses a file that is renamed while it is made.
+ */
+export async function needsNewListing(
+  attempt: number,
+  lost: readonly ReadFile[],
+  examined: readonly InputFile[],
+): Promise<boolean> {
+  return attempt < LISTINGS_MAX && ((attempt === 1 && lost.length > 0) || (await isStale(examined)));
 }
 
 export function byAge(a: InputFile, b: InputFile): number {

@@ -8,15 +8,24 @@
  */
 
 import type { InputFile } from "volley/extend";
-import { identify, isSameFile, isSampled, isUntouched, type ReadFile, type Rest } from "./file-identity.js";
+import type { Warn } from "volley/internal";
+import {
+  identify,
+  identifyAll,
+  isSameFile,
+  isSampled,
+  isUntouched,
+  type ReadFile,
+  type Rest,
+} from "./file-identity.js";
 import { type FileSettings, listOutside, readsLines, refuseLinesOutside } from "./file-listing.js";
 import type { FileEntry } from "./file-log.js";
 import { findRest, hasGrown, readStart } from "./grown-files.js";
-import { byAge, findMoved, hasMovedSinceListing, isInPlace, type Move } from "./moved-files.js";
+import { byAge, findMoved, isInPlace, type Move, needsNewListing } from "./moved-files.js";
 import { formerNames, originalNames, withoutCompression } from "./rotated-names.js";
 import type { ReaderContext } from "./source.js";
 
-export interface UnreadFile extends Pick<ReadFile, "continues"> {
+interface UnreadFile extends Pick<ReadFile, "continues"> {
   readonly file: InputFile;
 }
 
@@ -26,11 +35,22 @@ interface Copy {
   readonly record?: ReadFile;
 }
 
+interface NextBatch {
+  /** Oldest first. */
+  readonly files: readonly InputFile[];
+  /** For `FileEntry.files`. */
+  readonly identified: readonly ReadFile[];
+  readonly hasMore: boolean;
+}
+
 type Listing = ReadonlyMap<string, InputFile>;
 
 export class SeenFiles {
   readonly #query: ReaderContext;
   readonly #settings: FileSettings;
+  /** The warnings of `#query` wait here until the listing has proved reliable. */
+  readonly #warnings: Parameters<Warn>[] = [];
+  readonly #warn: Warn;
   #pathToRead = new Map<string, ReadFile>();
   /** The changes of `#pathToRead` by rotations that no entry of the log has. */
   #renamed: ReadFile[] = [];
@@ -44,12 +64,13 @@ export class SeenFiles {
   #pathToWaiting = new Map<string, string | undefined>();
 
   constructor(query: ReaderContext, settings: FileSettings) {
-    this.#query = query;
+    this.#query = { ...query, warn: (...warning) => void this.#warnings.push(warning) };
+    this.#warn = query.warn;
     this.#settings = settings;
   }
 
   /** For `FileEntry.renamed`. */
-  get renamed(): readonly ReadFile[] {
+  get renamed(): ReadFile[] {
     return [...this.#renamed];
   }
 
@@ -72,16 +93,39 @@ export class SeenFiles {
     return [...listing, ...this.#outside].flatMap(({ path }) => this.#pathToRead.get(path) ?? []);
   }
 
-  /** Returns the files of the next batch, oldest first. `isFresh` is false for a listing that was fixed earlier. */
-  async nextBatch(files: readonly InputFile[], isFresh: boolean): Promise<{ batch: UnreadFile[]; hasMore: boolean }> {
+  /**
+   * Returns undefined, and changes nothing, if a rotation may have spoiled the listing. `attempt` counts such listings from 1.
+   * `isFresh` is false for a listing that was fixed earlier.
+   */
+  async nextBatch(files: readonly InputFile[], isFresh: boolean, attempt: number): Promise<NextBatch | undefined> {
+    const before = { pathToRead: new Map(this.#pathToRead), renamed: this.renamed, waiting: this.#pathToWaiting };
+    const isExamined = (file: InputFile) => {
+      const read = before.pathToRead.get(file.path);
+      return !(read && isUntouched(file, read)) && before.waiting.get(file.path) !== file.inodeStamp;
+    };
     const listing = new Map(files.map((file) => [file.path, file]));
-    await this.#followMoves(listing);
+    const { deleted, outside } = await this.#followMoves(listing);
+    const batch = await this.#selectUnread(listing);
+    const examined = [...files.filter(isExamined), ...batch.files, ...(deleted.length > 0 ? outside : [])];
+    const warnings = this.#warnings.splice(0);
+    if (await needsNewListing(attempt, deleted, examined)) {
+      this.#pathToRead = before.pathToRead;
+      this.#renamed = before.renamed;
+      this.#pathToWaiting = before.waiting;
+      return undefined;
+    }
+    for (const read of deleted) this.#deleted.add(read);
     if (isFresh) this.#replaced = [];
+    for (const warning of warnings) this.#warn(...warning);
+    return batch;
+  }
+
+  async #selectUnread(listing: Listing): Promise<NextBatch> {
     const unread: UnreadFile[] = [];
     const copies: Copy[] = [];
     const restored: ReadFile[] = [];
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
-    for (const file of files.filter(({ size }) => size > 0)) {
+    for (const file of listing.values().filter(({ size }) => size > 0)) {
       const copy = await this.#compareWithOriginals(file, listing);
       const part = copy === undefined ? await this.#unreadPart(file, restored) : undefined;
       if (copy !== undefined) copies.push(copy);
@@ -92,7 +136,12 @@ export class SeenFiles {
     this.#pathToWaiting = new Map(waiting.map(({ file }) => [file.path, file.inodeStamp]));
     // An original that waits for a later batch may be gone by then.
     for (const { original, record } of copies) if (record && !this.#pathToWaiting.has(original)) this.#note(record);
-    return { batch: unread, hasMore: waiting.length > 0 };
+    const files = unread.map(({ file }) => file);
+    const identified = (await identifyAll(files)).map((read, at) => {
+      const continues = unread[at]?.continues;
+      return continues === undefined ? read : { ...read, continues };
+    });
+    return { files, identified, hasMore: waiting.length > 0 };
   }
 
   #note(read: ReadFile): void {
@@ -100,7 +149,8 @@ export class SeenFiles {
     this.#renamed.push(read);
   }
 
-  async #followMoves(listing: Listing): Promise<void> {
+  /** Returns the read files that are nowhere to be found, and the files outside the pattern that were searched for them. */
+  async #followMoves(listing: Listing): Promise<{ deleted: ReadFile[]; outside: InputFile[] }> {
     const current = [...this.#pathToRead.values()];
     const inodeToPath = new Map(this.#replaced.length > 0 ? current.map(({ inode, path }) => [inode, path]) : []);
     const files = [
@@ -114,7 +164,8 @@ export class SeenFiles {
       if (!(await isInPlace(listing.get(read.path), read))) lost.push(read);
     }
     const outside = lost.length > 0 ? await listOutside(this.#query.context, this.#settings) : [];
-    await this.#noteMoves(new Map([...moves, ...(await findMoved(this.#query, outside, lost))]));
+    const movesOut = await findMoved(this.#query, outside, lost);
+    await this.#noteMoves(new Map([...moves, ...movesOut]));
     this.#outside = outside.filter(({ path }) => this.#pathToRead.has(path));
     // A program may write to its renamed log for a while, so every poll looks at these files.
     const watched = new Set<ReadFile>();
@@ -125,7 +176,7 @@ export class SeenFiles {
       const rest = read.unread ?? (await this.#growthOf(file, read));
       if (rest !== undefined && rest.firstByte !== rest.size) refuseLinesOutside(this.#query, this.#settings, file);
     }
-    for (const read of lost) if (!watched.has(read)) this.#deleted.add(read);
+    return { deleted: lost.filter((read) => !watched.has(read) && !movesOut.has(read)), outside };
   }
 
   async #noteMoves(moves: ReadonlyMap<ReadFile, Move>): Promise<void> {
@@ -146,10 +197,9 @@ export class SeenFiles {
     const read = this.#pathToRead.get(file.path);
     if (file.inodeStamp === undefined || this.#pathToWaiting.get(file.path) === file.inodeStamp) return undefined;
     if (read !== undefined && isUntouched(file, read)) return undefined;
-    const related = formerNames(file.path).find((name) => listing.has(name) || this.#pathToRead.has(name));
-    if (related === undefined || (await isInPlace(file, read))) return undefined;
     const originals = originalNames(file.path).flatMap((name) => listing.get(name) ?? []);
-    const whole = originals.length > 0 ? await readStart(this.#query, file) : undefined;
+    if (originals.length === 0 || (await isInPlace(file, read))) return undefined;
+    const whole = await readStart(this.#query, file);
     for (const original of originals) {
       if (whole === undefined && original.path === withoutCompression(file.path)) return { original: original.path };
       // The original may have grown since the listing. The copy then has lines that this batch does not read.
@@ -163,9 +213,9 @@ export class SeenFiles {
       const rest = known?.isRenamed ? undefined : await findRest(this.#query, file, (known?.unread ?? known)?.contents);
       if (rest === undefined) continue;
       this.#note(await continued(file, rest));
-      return undefined;
+      break;
     }
-    return (await hasMovedSinceListing(file)) ? { original: related } : undefined;
+    return undefined;
   }
 
   /** Returns the part of a file that is unread, if any. Adds the file that was read to `restored` if this may be a copy of it. */

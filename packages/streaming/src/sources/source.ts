@@ -80,6 +80,8 @@ export interface SourceReader<T> {
   readWithBadRecords?(start: Offset, end: Offset): Promise<CheckedRecords>;
   /** Whether the input of the last read has been changed since, so that another read would return other rows. */
   hasChanged?(): Promise<boolean>;
+  /** Whether a file of the last read has got another name since, under which another read would find it. */
+  wasRotated?(): Promise<boolean>;
   /**
    * Called after a task has met an outage, which has lasted `outageMs` so far. Resolves when the source answers again, and
    * rejects when its time for retries is over.
