@@ -122,6 +122,18 @@ describe("a running application", () => {
     await page.getByText(/Part of parsed .*, which has failed/).waitFor();
   });
 
+  it("says where the row of a failure is in its file", async () => {
+    const path = join(directory, "prices.csv");
+    writeFileSync(path, "id,price\n1,5\n2,x\n");
+    await expect(
+      vc
+        .csvFile(path)
+        .map(({ price }) => BigInt(price!))
+        .collect(),
+    ).rejects.toThrow();
+    expect(await errorWith("prices.csv").textContent()).toMatch(/input file: .*prices\.csv, byte 13\n/);
+  });
+
   it("lists a stream that cannot start, and none that was stopped", async () => {
     const source = memorySource<number>();
     source.addData([1]);
@@ -159,18 +171,6 @@ describe("a running application", () => {
     await page.goBack();
     await page.getByText("Latest batches").waitFor();
     await expect.poll(() => page.evaluate("scrollY")).toBe(position);
-  });
-
-  it("says where the row of a failure is in its file", async () => {
-    const path = join(directory, "prices.csv");
-    writeFileSync(path, "id,price\n1,5\n2,x\n");
-    await expect(
-      vc
-        .csvFile(path)
-        .map(({ price }) => BigInt(price!))
-        .collect(),
-    ).rejects.toThrow();
-    expect(await errorWith("prices.csv").textContent()).toMatch(/input file: .*prices\.csv, byte 13\n/);
   });
 
   it("puts the description of the job group before the name of a query", async () => {

@@ -123,7 +123,7 @@ it("counts the tasks and the rows of stages that run again after an executor is 
   end(1, 1);
   end(0, 0);
   expect(shown()).toEqual([
-    ["running", 3, 40, undefined],
+    ["unfinished", 3, 40, undefined],
     ["pending", 2, 20, 0.5],
   ]);
   end(0, 2);

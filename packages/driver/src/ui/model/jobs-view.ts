@@ -99,7 +99,7 @@ export class JobsView {
     const stage = this.#stages.get(stageId);
     if (stage === undefined) return;
     // The scheduler also ends the run of a stage that has to wait while lost outputs are computed again.
-    const isRerun = ({ state, runs }: Stage) => state === "running" && runs > 1;
+    const isRerun = (other: Stage) => other !== stage && other.state === "running" && other.runs > 1;
     if (outcome === "succeeded" && stage.tasksDone < stage.numTasks && this.#stages.values().some(isRerun)) {
       stage.state = "pending";
       return;
