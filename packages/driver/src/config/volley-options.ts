@@ -106,7 +106,7 @@ export interface VolleyOptions {
   readonly reportFile?: string | undefined;
   /** Run local executors as threads of the driver's process, so that breakpoints in tasks stop. A crash in a task then ends that process. By default, it is on if Node was started with an `--inspect` flag or by the debugger of VS Code. */
   readonly debug?: boolean | undefined;
-  /** Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `eventLogDir`, `reportFile` or `profileFile`, the report is written to `volley-report.html`. Default: `false`. */
+  /** Sample tasks with V8's CPU profiler, and show a flame graph for each stage in the web UI. Without `uiPort`, `reportFile` or `profileFile`, the report is written to `volley-report.html`. Default: `false`. */
   readonly profile?: boolean | undefined;
   /** A `.cpuprofile` file, on disk or in an object store, to write the merged profile of all tasks to when the application ends. It turns `profile` on. An existing file is replaced. */
   readonly profileFile?: string | undefined;

@@ -91,7 +91,7 @@ function storeOptions({ s3, gcs, azure }: ResolvedOptions): StoreOptions {
   return { s3, gcs, azure };
 }
 
-/** Whoever asks for a profile expects to see it, which an event log alone does not offer. */
+/** A profile must be shown somewhere, and an event log alone does not show it. */
 function withProfileDestination(options: ResolvedOptions): ResolvedOptions {
   const { profile, uiPort, reportFile, profileFile, logLevel } = options;
   if (!profile || (uiPort ?? reportFile ?? profileFile) !== undefined) return options;
