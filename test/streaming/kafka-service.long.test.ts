@@ -102,8 +102,8 @@ describe("the client", () => {
       vi.useRealTimers();
     });
     const request = () =>
-      client.send(broker.address, {}, async (connection, { metadataV12 }) => {
-        await metadataV12.api.async(connection, [], false, false);
+      client.send(broker.address, {}, async (connection, find) => {
+        await find("metadata").api.async(connection, [], false, false);
         return connection.socket;
       });
     const waitMinutes = (minutes: number) => vi.advanceTimersByTime(minutes * 60_000);
