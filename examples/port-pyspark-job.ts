@@ -8,45 +8,35 @@ import { VolleyContext } from "volley";
 import * as F from "volley/sql";
 import { datasetFile } from "./data/vega.ts";
 
-interface Movie {
-  Title: string | null;
-  "Release Date": string;
-  "Major Genre": string | null;
-  "Worldwide Gross": number | null;
-  "Production Budget": number | null;
-  "IMDB Rating": number | null;
-}
-
-export function summarizeMovies(session: F.SqlSession, path: string) {
-  const raw = session.read.json<Movie>(path, { multiLine: true });
+export function summarizeMovies(spark: F.SqlSession, path: string) {
+  const raw = spark.read.json(path, { multiLine: true });
 
   const movies = raw
-    .select((c) => ({
-      title: F.trim(F.regexpReplace(c.Title, /^(.*), (The|A)$/, "$2 $1")),
-      released: F.tryToDate(c["Release Date"], "MMM dd yyyy"),
-      genres: F.split(F.lower(c["Major Genre"]), /\s*\/\s*/),
-      ratio: F.tryDivide(c["Worldwide Gross"], c["Production Budget"]),
-      rating: c["IMDB Rating"],
-    }))
-    .where((c) => c.title.isNotNull().and(F.year(c.released).between(1970, 2010)))
-    .withColumn("decade", (c) => F.year(c.released).div(10).cast("int").times(10))
-    .withColumn("sequel", (c) => c.title.rlike(/ (\d|II|III|IV)(:|$)/))
-    .withColumn("genre", (c) => F.explodeOuter(c.genres));
-
-  return movies
-    .withColumn("place", (c) =>
-      F.rowNumber().over(F.Window.partitionBy(c.genre, c.decade).orderBy(c.rating.desc(), c.title)),
+    .select(
+      F.trim(F.regexpReplace("Title", /^(.*), (The|A)$/, "$2 $1")).alias("title"),
+      F.tryToDate("Release Date", "MMM dd yyyy").alias("released"),
+      F.split(F.lower("Major Genre"), /\s*\/\s*/).alias("genres"),
+      F.tryDivide("Worldwide Gross", "Production Budget").alias("ratio"),
+      F.col("IMDB Rating").alias("rating"),
     )
+    .where(F.col("title").isNotNull().and(F.year("released").between(1970, 2010)))
+    .withColumn("decade", F.year("released").div(10).cast("int").times(10))
+    .withColumn("sequel", F.col("title").rlike(/ (\d|II|III|IV)(:|$)/))
+    .withColumn("genre", F.explodeOuter("genres"));
+
+  const byRating = F.Window.partitionBy("genre", "decade").orderBy(F.col("rating").desc(), "title");
+  return movies
+    .withColumn("place", F.rowNumber().over(byRating))
     .groupBy("genre", "decade")
-    .agg((c) => ({
-      movies: F.count("*"),
-      sequels: F.sum(c.sequel.cast("int")),
-      ratio: F.round(F.median(c.ratio), 3),
-      first: F.dateFormat(F.min(c.released), "EEE d MMM yyyy"),
-      days: F.dateDiff(F.max(c.released), F.min(c.released)),
-      best: F.concatWs("; ", F.sortArray(F.collectSet(F.when(c.place.le(2), c.title)))),
-    }))
-    .where(() => F.sparkExpr("movies >= 5"))
+    .agg(
+      F.count("*").alias("movies"),
+      F.sum(F.col("sequel").cast("int")).alias("sequels"),
+      F.round(F.median("ratio"), 3).alias("ratio"),
+      F.dateFormat(F.min("released"), "EEE d MMM yyyy").alias("first"),
+      F.dateDiff(F.max("released"), F.min("released")).alias("days"),
+      F.concatWs("; ", F.sortArray(F.collectSet(F.when(F.col("place").le(2), F.col("title"))))).alias("best"),
+    )
+    .where("movies >= 5")
     .orderBy("genre", "decade");
 }
 

@@ -4,10 +4,12 @@
  */
 
 export { calledFunction, capturedValue } from "@volley/capture/functions/called-function.js";
+export { testedCallAt } from "@volley/capture/source/tested-calls.js";
 export { onlyReadsArguments } from "@volley/engine/analysis/effects.js";
 export { calleeOf } from "@volley/engine/analysis/member-names.js";
 export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
+export { driverOnlyNames } from "@volley/engine/closure/driver-only.js";
 export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler/operator-facts.js";
 export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";
@@ -30,6 +32,8 @@ export { formatTable } from "@volley/engine/runtime/text/format-table.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";
 export { outsideClient } from "@volley/storage/http/outside-client.js";
 export { requestText } from "@volley/storage/http/request-text.js";
+export { expandBraces, namePattern } from "@volley/storage/listing/glob.js";
+export { absolutePath } from "@volley/storage/listing/input-paths.js";
 export { partitionValuesOf } from "@volley/storage/listing/partition-directories.js";
 export { tableRoot } from "@volley/storage/listing/table-logs.js";
 export { FULLY_HASHED_BYTES, hashContents } from "@volley/storage/local/contents-hash.js";

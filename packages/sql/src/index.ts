@@ -7,23 +7,29 @@ import { Column, SortOrder, WindowSpec } from "./api/column.js";
 import { DataFrame } from "./api/data-frame.js";
 import { GroupedData, PivotedData } from "./api/grouped-data.js";
 import { recordMethods } from "./api/recorded-calls.js";
+import { refuseTestedColumn } from "./api/tested-columns.js";
+import { checkOtherColumns } from "./api/unused-columns.js";
 import { duckdb } from "./base/duckdb.js";
 import { ERROR_CODES } from "./error-codes.js";
 // The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
 import "./error-codes.js";
 
-export {
-  BaseDataFrame,
-  type Columns,
-  type GroupKey,
-  type KeyColumns,
-  type Selected,
-  type Selection,
-  type Unnested,
-} from "./api/base-data-frame.js";
+export type {
+  Aggregates,
+  Columns,
+  GroupKey,
+  KeyColumns,
+  RowCondition,
+  Selected,
+  Selection,
+  Unnested,
+} from "./api/argument-types.js";
+export { BaseDataFrame } from "./api/base-data-frame.js";
 export { Catalog } from "./api/catalog.js";
 export {
+  type Aliased,
   Column,
+  type ColumnOrName,
   type Comparable,
   type Condition,
   type FieldName,
@@ -33,6 +39,7 @@ export {
   type Missing,
   type NullIn,
   type Numeric,
+  type OneOrList,
   type Operand,
   type Result,
   type SortKey,
@@ -48,6 +55,7 @@ export {
   type RowOptions,
   type RowWith,
   type SameColumns,
+  type SortKeys,
   type UnitedByName,
   type Widened,
 } from "./api/data-frame.js";
@@ -64,7 +72,10 @@ export type { FrameReader } from "./api/frame-reader.js";
 export {
   anyValue,
   approxCountDistinct,
+  arrayAgg,
   avg,
+  boolAnd,
+  boolOr,
   collectList,
   collectSet,
   corr,
@@ -118,6 +129,7 @@ export {
   dateFormat,
   dateSub,
   dateTrunc,
+  day,
   dayOfMonth,
   dayOfWeek,
   dayOfYear,
@@ -127,12 +139,14 @@ export {
   hour,
   lastDay,
   makeDate,
+  makeTimestamp,
   minute,
   month,
   monthsBetween,
   nextDay,
   quarter,
   second,
+  timestampMillis,
   timestampSeconds,
   toDate,
   toTimestamp,
@@ -140,22 +154,36 @@ export {
   trunc,
   tryToDate,
   tryToTimestamp,
+  unixMicros,
+  unixMillis,
   unixTimestamp,
+  weekday,
   weekOfYear,
   window,
   year,
 } from "./api/functions/date.js";
 export {
+  asc,
+  ascNullsFirst,
+  ascNullsLast,
+  broadcast,
   type CaseValue,
   CaseWhen,
   coalesce,
   col,
+  desc,
+  descNullsFirst,
+  descNullsLast,
   expr,
   greatest,
+  ifnull,
   inputFileName,
+  isnotnull,
+  isnull,
   least,
   lit,
   type NullInAll,
+  nullif,
   type OneOf,
   raiseError,
   sparkExpr,
@@ -165,6 +193,8 @@ export {
 } from "./api/functions/general.js";
 export {
   array,
+  arrayAppend,
+  arrayCompact,
   arrayContains,
   arrayDistinct,
   arrayExcept,
@@ -175,6 +205,7 @@ export {
   arrayPosition,
   arrayRemove,
   arrayRepeat,
+  arraySize,
   arraySort,
   arraysOverlap,
   arraysZip,
@@ -188,6 +219,7 @@ export {
   get,
   getJsonObject,
   mapConcat,
+  mapContainsKey,
   mapEntries,
   mapFromArrays,
   mapFromEntries,
@@ -201,6 +233,7 @@ export {
   sortArray,
   struct,
   toJson,
+  tryElementAt,
 } from "./api/functions/nested.js";
 export {
   abs,
@@ -255,6 +288,7 @@ export {
   concatWs,
   decode,
   encode,
+  endswith,
   formatNumber,
   formatString,
   hex,
@@ -270,6 +304,7 @@ export {
   md5,
   octetLength,
   overlay,
+  regexpCount,
   regexpExtract,
   regexpExtractAll,
   regexpReplace,
@@ -316,6 +351,7 @@ export {
   type UpdateOptions,
 } from "./api/merge-builder.js";
 export type { DropnaOptions, FillValue, SubsetOptions } from "./api/missing-values.js";
+export { OptionChain } from "./api/option-chain.js";
 export {
   type CsvOptions,
   DataFrameReader,
@@ -352,6 +388,25 @@ export type {
 } from "./api/row-types.js";
 export { RuntimeConfig } from "./api/runtime-config.js";
 export { type SqlOptions, SqlSession } from "./api/session.js";
+export {
+  ArrayType,
+  BinaryType,
+  BooleanType,
+  ByteType,
+  DateType,
+  DecimalType,
+  DoubleType,
+  FloatType,
+  IntegerType,
+  LongType,
+  MapType,
+  ShortType,
+  StringType,
+  StructField,
+  StructType,
+  TimestampNTZType,
+  TimestampType,
+} from "./api/spark-types.js";
 export type { StatementResult } from "./api/statements/run-statement.js";
 export type { PivotValue } from "./api/summaries.js";
 export {
@@ -366,7 +421,9 @@ export type { MergeResult } from "./delta/merge.js";
 export type { RefreshReason, RefreshResult } from "./delta/refresh.js";
 /** @internal For `volley/streaming`. */
 export type { RowsOfFiles } from "./incremental/file-batch.js";
+export type { ListingOptions } from "./sources/listing-options.js";
 
 defineErrors(ERROR_CODES);
 preloadInSlot(duckdb);
 recordMethods(BaseDataFrame, DataFrame, GroupedData, PivotedData, Column, SortOrder, WindowSpec);
+checkOtherColumns(refuseTestedColumn);

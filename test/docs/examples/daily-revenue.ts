@@ -2,24 +2,17 @@
 
 import * as F from "volley/sql";
 
-interface Order {
-  at: Date;
-  price: number;
-  quantity: number;
-  discount: number;
-}
-
-export function dailyRevenue(session: F.SqlSession, source: string) {
-  const orders = session.read.parquet<Order>(source);
+export function dailyRevenue(spark: F.SqlSession, source: string) {
+  const orders = spark.read.parquet(source);
   return orders
-    .withColumn("day", (c) => F.toDate(c.at))
+    .withColumn("day", F.toDate("at"))
     .groupBy("day")
-    .agg((c) => ({
-      opened: F.min(c.at),
-      last_hour: F.max(F.hour(c.at)),
-      revenue: F.sum(c.price.times(c.quantity)),
-      average_price: F.round(F.avg(c.price), 2),
-      unit_price: F.round(F.sum(c.price.times(c.quantity)).div(F.sum(c.quantity)), 2),
-      discounts: F.sum(F.round(c.price.times(c.discount), 2).cast("decimal(10, 2)")),
-    }));
+    .agg(
+      F.min("at").alias("opened"),
+      F.max(F.hour("at")).alias("last_hour"),
+      F.sum(F.col("price").times(F.col("quantity"))).alias("revenue"),
+      F.round(F.avg("price"), 2).alias("average_price"),
+      F.round(F.sum(F.col("price").times(F.col("quantity"))).div(F.sum("quantity")), 2).alias("unit_price"),
+      F.sum(F.round(F.col("price").times(F.col("discount")), 2).cast("decimal(10, 2)")).alias("discounts"),
+    );
 }

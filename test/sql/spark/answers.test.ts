@@ -9,6 +9,7 @@ import * as F from "volley/sql";
 import { SPARK_FUNCTIONS } from "../../../packages/sql/src/spark/function-table.ts";
 import { startFixture } from "../fixture.ts";
 import { ANSWERS, compareWithSpark, plain } from "./compare.ts";
+import { FORMS } from "./forms.ts";
 import { CALLS, DIFFERENCES, SESSION_CALLS, tableUnder } from "./guide-rows.ts";
 import { SAMPLE_CALLS, SAMPLE_QUESTIONS, WITHOUT_FIXED_VALUES } from "./samples.ts";
 import { FILES } from "./tables.ts";
@@ -52,7 +53,7 @@ describe("the guide for users of Spark", async () => {
     return plain(result instanceof F.DataFrame ? await result.collect() : result);
   }
 
-  it.each([...CALLS, ...Object.values(SESSION_CALLS)])("ports %s", async (python, code) => {
+  it.each([...CALLS, ...FORMS, ...Object.values(SESSION_CALLS)])("ports %s", async (python, code) => {
     const [actual, expected] = [await run(code), ANSWERS[python]];
     const canonical = (row: unknown) => JSON.stringify(row, Object.keys(row as object).sort());
     const sorted = (rows: unknown) =>

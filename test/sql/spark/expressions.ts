@@ -168,7 +168,7 @@ export const SCALARS: Expression[] = [
   ...each("year yearofweek quarter month week day dayofweek dow_iso doy hour minute".split(" "), (field) => [
     [`extract(${field} from t)`, (c) => F.extract(field, c.t)],
   ]),
-  ["map('a', i, 'b', id)['a']", (c) => F.createMap("a", c.i, "b", c.id).getItem("a")],
+  ["map('a', i, 'b', id)['a']", (c) => F.createMap("a", c.i, F.lit("b"), c.id).getItem("a")],
   ["array(p, p).u", (c) => F.array(c.p, c.p).getField("u")],
   [
     "to_json(struct(s, x * 1e7 as x, m, b, d, t, xs, byName, p))",

@@ -22,10 +22,9 @@ export function tableUnder(heading: string): string[][] {
 }
 
 /** The code of both cells of each row. It runs as it is written, with the DataFrames `df`, `other` and `names`. */
-export const CALLS = [
-  ...tableUnder("DataFrames"),
-  ...tableUnder("Calls that stay the same").map(([call = ""]) => [call, call]),
-].map((cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string]);
+export const CALLS = tableUnder("DataFrames").map(
+  (cells) => cells.map((cell) => /(``?) ?(.*?) ?\1/.exec(cell)?.[2] ?? "") as [string, string],
+);
 
 /** For the rows about sessions and files, by their first cell, programs with the same answer. test/data/delta has those of tables. */
 export const SESSION_CALLS: Record<string, [python: string, code: string]> = {
@@ -39,17 +38,9 @@ export const SESSION_CALLS: Record<string, [python: string, code: string]> = {
   ],
   "`select * from t pivot (sum(a) for b in ('x'))`": [
     `spark.sql("select * from df pivot (sum(a) for b in ('x'))")`,
-    "df.groupBy('k').pivot('b', ['x']).agg((c) => ({ total: F.sum(c.a) }))",
-  ],
-  "`StructType([...])`": [
-    "spark.read.json(root + '/df.json', schema='b string, a int, missing timestamp')",
-    "session.read.json(root + '/df.json', { schema: { b: 'varchar', a: 'integer', missing: 'timestamptz' } })",
+    "df.groupBy('k').pivot('b', ['x']).sum('a')",
   ],
   "`df.rdd`, `rdd.toDF()`": ["names.rdd.toDF()", "session.createDataFrame(await names.rdd())"],
-  '`df.write.mode("append").partitionBy("day").parquet(path)`': [
-    "[df.write.mode('append').partitionBy('b').parquet(root + '/by') for _ in 'ab'] and [{'name': name, 'rows': spark.read.parquet(root + '/by/' + name).count()} for name in os.listdir(root + '/by') if '=' in name]",
-    "{ for (const _ of 'ab') await df.write.parquet(root + '/by', { mode: 'append', partitionBy: 'b' }); return Promise.all(readdirSync(root + '/by').filter((name) => name.includes('=')).map(async (name) => ({ name: decodeURIComponent(name), rows: await session.read.parquet(root + '/by/' + name).count() }))); }",
-  ],
   "`df.coalesce(1).write.csv(path, header=True)`": [
     "df.select('k', 'a', 'b').coalesce(1).write.csv(root + '/one', header=True) or spark.read.text(root + '/one')",
     "{ await df.write.csv(root + '/one.csv', { singleFile: true }); return session.read.text(root + '/one.csv'); }",
@@ -121,10 +112,10 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
       ["df.join(other, 'k')", "error"],
     ],
   ],
-  "A string as a function's argument": [
+  "A string beside a column, in a callback": [
     [
-      ["other.select(F.upper('k')).first()[0]", "P"],
-      ["other.select(() => ({ k: F.upper('k') }))", "error"],
+      ["other.select(F.concat(other.k, 'b')).first()[0]", "pw"],
+      ["other.select((c) => ({ k: F.concat(c.k, 'b') }))", "error"],
     ],
   ],
   "Comparing with a null from the program, as in `eq(null)`": [

@@ -24,10 +24,10 @@ export function parseMessages(messages: ReturnType<typeof readMessages>) {
 /** The transformation of both the stream and the backfill. */
 export function dailyDelays(flights: F.DataFrame): F.DataFrame {
   let df: F.DataFrame = flights.withWatermark("at", "1 hour");
-  for (const rule of RULES) df = df.where(() => F.sparkExpr(rule, { longest: 120 }));
+  for (const rule of RULES) df = df.where(F.sparkExpr(rule, { longest: 120 }));
   return df
-    .groupBy(F.window(F.col("at"), "1 day"), "origin", "source")
-    .agg(() => ({ flights: F.count("*"), delay: F.sum(F.col("delay")) }))
+    .groupBy(F.window("at", "1 day"), "origin", "source")
+    .agg(F.count("*").alias("flights"), F.sum("delay").alias("delay"))
     .select("window.start", "origin", "source", "flights", "delay");
 }
 

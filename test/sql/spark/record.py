@@ -2,6 +2,7 @@
 import datetime, decimal, glob, json, math, os, shutil, sys, tempfile
 
 from pyspark.sql import DataFrame, Row, SparkSession, Window, functions as F
+from pyspark.sql.types import ArrayType, DecimalType, IntegerType, LongType, StringType, StructField, StructType
 
 questions = json.load(sys.stdin)
 # Python removes the directory when this program exits.

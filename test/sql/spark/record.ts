@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { askSpark } from "./ask-spark.ts";
 import { AGGREGATES, QUERIES, SCALARS } from "./expressions.ts";
+import { FORMS } from "./forms.ts";
 import { CALLS, DIFFERENCES, SESSION_CALLS } from "./guide-rows.ts";
 import { JSON_CASES, JSON_ZONE, jsonProgram } from "./json-cases.ts";
 import { TIME_ZONES } from "./tables.ts";
@@ -14,7 +15,7 @@ const questions = {
   aggregates: AGGREGATES.map(([text]) => text),
   queries: QUERIES.map(([text]) => text),
   programs: [
-    ...[...CALLS, ...Object.values(SESSION_CALLS)].map(([code]) => code),
+    ...[...CALLS, ...FORMS, ...Object.values(SESSION_CALLS)].map(([code]) => code),
     ...Object.values(DIFFERENCES).flatMap((probes) => probes.map(([[code]]) => code)),
   ],
 };

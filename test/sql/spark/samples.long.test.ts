@@ -102,8 +102,12 @@ const TYPED_CASES: Case[] = [
   ),
 ];
 
+const LAMBDA_CASES = CALLBACKS.filter(([text]) => text.includes("->")).map(
+  ([text]): Case => ({ name: "lambdas", shape: "scalar", text, inSpark: text }),
+);
+
 describe.each([
-  ["SQL text, as one query", "auto", SAMPLE_CALLS as Case[]],
+  ["SQL text, as one query", "auto", [...SAMPLE_CALLS, ...LAMBDA_CASES]],
   ["typed functions, distributed", "always", TYPED_CASES],
 ] as const)("%s", async (_, distribute, cases) => {
   const session = await F.SqlSession.create(vc, { timeZone: TIME_ZONES[0], distribute });

@@ -230,6 +230,11 @@ function operandsOf(written: readonly string[]): string[][] {
 
 /** Further operands, where the combinations of the kinds miss an important case. */
 const FURTHER: Record<string, string[][]> = {
+  make_timestamp: [
+    ["2024", "3", "10", "2", "30", "n"],
+    ["2024", "11", "3", "1", "30", "59.5"],
+    ["2024", "11", "3", "1", "30", "60", "zone"],
+  ],
   format_string: [
     ["'%08.2f|%,d|%-5d|%.2s'", "x", "i", "n", "p"],
     ["'%s %f %s'", "x", "f", "b"],

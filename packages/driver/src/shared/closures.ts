@@ -5,6 +5,7 @@
 
 import { type CapturedEnvelope, captureEnvelope } from "@volley/capture/capture.js";
 import type { ValueInfo } from "@volley/engine/analysis/function-info.js";
+import { driverOnlyNames } from "@volley/engine/closure/driver-only.js";
 import { CallSite } from "@volley/engine/lib/call-sites/call-site.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Optimizations } from "@volley/engine/lib/optimizations.js";
@@ -190,10 +191,10 @@ export class Closures {
     return { ...captured, hasAccumulator: hasAccumulator || (usesSetup && this.#hasSetupAccumulator) };
   }
 
-  /** Returns the serialized handle for a captured object, if it has one. Throws for RDDs and contexts. */
+  /** Returns the serialized handle for a captured object, if it has one. Throws for RDDs, contexts and sessions. */
   #handle(value: object, broadcasts: object[]): { readonly type: string; readonly data: unknown } | undefined {
-    if (value instanceof RDD || this.#parts.isContext(value)) {
-      const what = value instanceof RDD ? "an RDD" : "the VolleyContext";
+    if (value instanceof RDD || this.#parts.isContext(value) || driverOnlyNames.has(value)) {
+      const what = value instanceof RDD ? "an RDD" : (driverOnlyNames.get(value) ?? "the VolleyContext");
       throw new VolleyError(
         "CONTEXT_IN_CLOSURE",
         `${what} is used inside a function that runs on executors, where there is none; use join, or collect first and broadcast what was collected`,

@@ -53,7 +53,7 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
   const types = isRecord(schema) ? Object.values(schema) : [];
   if (types.length === 0 || !types.every((type) => typeof type === "string")) {
     const expected =
-      'a schema of zod 4, such as z.object({ id: z.int() }), of type names, such as { id: "integer" }, or in Spark\'s DDL, such as "id int, tags array<string>" for a StructType';
+      'a schema of zod 4, such as z.object({ id: z.int() }), of type names, such as { id: "integer" }, in Spark\'s DDL, such as "id int, tags array<string>", or a StructType';
     throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);

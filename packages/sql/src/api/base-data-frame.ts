@@ -6,28 +6,45 @@ import { requireDistinct } from "../analysis/schema.js";
 import { quoteName } from "../base/sql-text.js";
 import type { BoundQuery } from "../execution/bound-query.js";
 import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
-import {
-  columnsNamed,
-  findColumn,
-  itemsOf,
-  matchingColumns,
-  missingColumn,
-  sameName,
-  scopeOf,
-  visibleColumns,
-} from "../frame/columns.js";
+import { columnsNamed, findColumn, itemsOf, sameName, scopeOf, visibleColumns } from "../frame/columns.js";
 import { filter } from "../frame/merge.js";
 import type { AggregateFrame, Frame } from "../frame/node.js";
+import { forgetOrigin, newOrigin } from "../frame/origins.js";
 import { misplacedStream, notOnStreams } from "../incremental/refusals.js";
 import { translate } from "../spark/text/translate.js";
+import { sparkTypeName } from "../spark/type-names.js";
 import { noGlobalViews } from "../spark/unsupported.js";
+import { deltaFieldsOf } from "../types/delta-types.js";
 import { schemaTree } from "../types/schema-tree.js";
+import type {
+  Aggregates,
+  Columns,
+  GroupKey,
+  KeyColumns,
+  RowCondition,
+  Selected,
+  Selection,
+  Unnested,
+} from "./argument-types.js";
 import { invalidArgument, requireNames } from "./arguments.js";
-import { Column, type Condition, type NullIn, namedColumn, requireColumn } from "./column.js";
+import { Column, type Condition, namedColumn, type OneOrList, requireColumn } from "./column.js";
+import {
+  aggregatesOf,
+  columnOf,
+  columnsOf,
+  conditionOf,
+  type Key,
+  keysOf,
+  nameOfKey,
+  namesOf,
+  requireOneGenerator,
+  unknownColumns,
+} from "./column-arguments.js";
 import type { DataFrame } from "./data-frame.js";
+import { inEarlierOrder } from "./earlier-order.js";
 import { withFileNameFor } from "./file-names.js";
-import { type Key, keyOfColumn, withKeys } from "./group-keys.js";
-import { GroupedData } from "./grouped-data.js";
+import { withKeys } from "./group-keys.js";
+import { GroupedData, ofAllNumbers } from "./grouped-data.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
 import { join, joinedNames, joinKind, joinOnKeys } from "./joins.js";
 import {
@@ -39,7 +56,7 @@ import {
   replaceValues,
   type SubsetOptions,
 } from "./missing-values.js";
-import { itemsNamed, usingFields, withFieldColumns } from "./named-fields.js";
+import { usingFields, withFieldColumns } from "./named-fields.js";
 import * as frames from "./projections.js";
 import { callBack } from "./recorded-calls.js";
 import type {
@@ -62,41 +79,13 @@ import type {
   Without,
 } from "./row-types.js";
 import { SELECTED_ROWS, selectText } from "./select-text.js";
+import type { SqlSession } from "./session.js";
 import type { SessionState } from "./session-state.js";
 import { findPivot, pivot } from "./summaries.js";
 import { trackColumns } from "./unused-columns.js";
 
-/** The argument of a callback: the columns of a DataFrame, by name. */
-export type Columns<T> = { readonly [K in keyof T]-?: Column<T[K]> };
-
-/** The result of a `select` or `agg` callback: the new columns, by name. */
-export type Selection = Readonly<Record<string, Column<unknown>>>;
-
-/** The row type of a selection. */
-export type Selected<S extends Selection> = { -readonly [K in keyof S]: S[K]["valueType"] } & {};
-
-/** The row type after `unnest`. The fields of a struct that may be null may be null too. */
-export type Unnested<T, K extends keyof T> = string extends keyof T
-  ? T
-  : Simplify<Omit<T, K> & { [F in keyof NonNullable<T[K]>]: NonNullable<T[K]>[F] | NullIn<T[K]> }>;
-
-/** A key of `groupBy`: a name, a `col` or a `window`, or a function that returns one of those columns or named ones. */
-export type GroupKey<T> = FieldPathName<T> | Column<unknown> | ((c: Columns<T>) => Selection | Column<unknown>);
-
-/** The columns that the keys of `groupBy` become. The compiler does not know the name of a `col`. */
-export type KeyColumns<T, Q, Keys> = Keys extends readonly [infer Key, ...infer Rest]
-  ? (Key extends string ? Picked<T, Q, Key> : ComputedKey<Key extends (c: never) => infer R ? R : Key>) &
-      KeyColumns<T, Q, Rest>
-  : Keys extends readonly []
-    ? unknown
-    : Row;
-
-type ComputedKey<Key> =
-  Key extends Column<infer V>
-    ? [V, keyof V] extends [{ start: Date; end: Date }, "start" | "end"]
-      ? { window: V }
-      : Row
-    : { -readonly [K in keyof Key]: Key[K] extends Column<infer V> ? V : never };
+/** @internal */
+export type Combine = (left: Frame, right: Frame, builder: QueryBuilder) => Frame | Promise<Frame>;
 
 type Check = (input: Frame, builder: QueryBuilder) => Promise<void>;
 
@@ -122,6 +111,27 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   /** Whether the rows come from a stream. */
   abstract get isStreaming(): boolean;
 
+  /** The session that it belongs to. */
+  get sparkSession(): SqlSession {
+    return this.session.owner;
+  }
+
+  /**
+   * Returns the column of this DataFrame with that name, also after a join with another that has the same name. An action
+   * fails with `SQL_ANALYSIS` if a step has changed the column, or if both sides of a join are derived from this DataFrame.
+   *
+   * @example orders.join(other, orders.col("id").eq(other.col("id"))).select(orders.col("*"))
+   */
+  col<U, UQ, K extends FieldPathName<U & UQ> | "*">(
+    this: FrameOf<Kind, U, UQ>,
+    name: K,
+  ): Column<K extends keyof U ? U[K] : Row[string]>;
+  col(name: string): Column {
+    requireNames([name], "col");
+    this.node.qualifier ??= newOrigin();
+    return namedColumn(`${this.node.qualifier}.${name}`);
+  }
+
   /** Keeps the named columns, in the given order. Untyped rows stay untyped. */
   select<K extends ColumnName<T>>(...names: K[]): FrameOf<Kind, Simplify<Pick<T, K> & Untyped<T>>, Q>;
   /**
@@ -137,30 +147,27 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
    * throws `INVALID_ARGUMENT`; `withColumns` always works.
    */
   select<S extends Selection>(columns: (c: Columns<T & Q>) => S): FrameOf<Kind, Selected<S>, Q>;
+  /**
+   * Takes names, columns and lists of those together. A column is named by its `alias`, or else as in Spark.
+   *
+   * @example orders.select("country", col("total").times(1.2).alias("gross"))
+   */
+  select<
+    U,
+    UQ,
+    const Keys extends readonly (GroupKey<U & UQ> | OneOrList<SelectableName<U, UQ> | "*" | Column<unknown>>)[],
+  >(this: FrameOf<Kind, U, UQ>, ...keys: Keys): FrameOf<Kind, Simplify<KeyColumns<U, UQ, Keys> & Untyped<U>>, UQ>;
   // Overloads are implemented with `unknown`. Comparing two DataFrame types member by member takes the compiler 25 s.
   select(...args: unknown[]): unknown {
-    if (typeof args[0] !== "function" || args.length > 1) {
-      requireNames(args, "select", 1);
-      return this.derive(
-        "select",
-        async (input, builder) => {
-          const items = await itemsNamed(input, args, builder);
-          return frames.narrow(input, args.some((name) => name.endsWith("*")) ? items : frames.placed(items));
-        },
-        frames.plainNames(args, this.node.names) ?? null,
+    const [keys, check] = this.#selection("select", args);
+    const hasStar = keys.some((key) => typeof key === "string" && key.endsWith("*"));
+    const build: Build = async (input, builder) => {
+      await check(input, builder);
+      return frames.withBoundItems(keys, input, builder, (rows, items) =>
+        frames.narrow(rows, hasStar ? items : frames.placed(items)),
       );
-    }
-    const [columns, check] = this.#selection("select", args[0]);
-    return this.derive(
-      "select",
-      async (input, builder) => {
-        await check(input, builder);
-        return frames.withBoundItems(columns, input, builder, (rows, items) =>
-          frames.narrow(rows, frames.placed(items)),
-        );
-      },
-      columns.map(([name]) => name),
-    );
+    };
+    return this.derive("select", build, this.#namesOfKeys(keys));
   }
 
   /**
@@ -169,7 +176,8 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
    *
    * @example orders.selectExpr("country", "round(total * 1.2, 2) as gross")
    */
-  selectExpr<U = Row>(...expressions: string[]): FrameOf<Kind, U> {
+  selectExpr<U = Row>(...given: OneOrList<string>[]): FrameOf<Kind, U> {
+    const expressions = given.flat();
     requireNames(expressions, "selectExpr", 1);
     const { functions } = this.session;
     // A line break ends a comment.
@@ -215,12 +223,11 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   /** Replaces the column `name` in place, also if it is written in another case, or appends it. */
   withColumn<K extends string, V>(
     name: K,
-    column: (c: Columns<T & Q>) => Column<V>,
+    column: Column<V> | ((c: Columns<T & Q>) => Column<V>),
   ): FrameOf<Kind, WithColumns<T, Record<K, V>>, Q> {
     requireNames([name], "withColumn");
-    const [value, checkUnused] = trackColumns("withColumn", "columns", () =>
-      requireColumn(evaluate(column, "withColumn"), "withColumn"),
-    );
+    const [value, checkUnused] = trackColumns("withColumn", "columns", () => columnOf(column, "withColumn"));
+    requireOneGenerator([[name, value]], "withColumn");
     return this.#withColumns("withColumn", [[name, value]], (input, builder) => checkUnused(scopeOf(input), builder));
   }
 
@@ -230,17 +237,19 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
    * @example orders.withColumns((c) => ({ net: c.total.div(1.2), large: c.total.gt(100) }))
    * @see Spark's `Dataset.withColumns`
    */
-  withColumns<S extends Selection>(columns: (c: Columns<T & Q>) => S): FrameOf<Kind, WithColumns<T, Selected<S>>, Q> {
-    return this.#withColumns("withColumns", ...this.#selection("withColumns", columns));
+  withColumns<S extends Selection>(
+    columns: S | ((c: Columns<T & Q>) => S),
+  ): FrameOf<Kind, WithColumns<T, Selected<S>>, Q> {
+    return this.#withColumns("withColumns", ...this.#selection("withColumns", [columns]));
   }
 
-  /** Renames a column in place. */
+  /** Renames a column in place. A name that the DataFrame lacks is ignored. */
   withColumnRenamed<From extends ColumnName<T>, To extends string>(
     from: From,
     to: To,
   ): FrameOf<Kind, Simplify<Omit<T, From> & { [P in To]: T[From] }>, Q> {
     requireNames([from, to], "withColumnRenamed");
-    return this.#rename("withColumnRenamed", [[from, to]], [from]);
+    return this.#rename("withColumnRenamed", [[from, to]]);
   }
 
   /**
@@ -259,7 +268,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       throw invalidArgument("withColumnsRenamed", "an object of the new names by the old ones", names);
     const pairs = Object.entries<string>(names);
     requireNames(pairs.flat(), "withColumnsRenamed");
-    return this.#rename("withColumnsRenamed", pairs, []);
+    return this.#rename("withColumnsRenamed", pairs);
   }
 
   /**
@@ -277,14 +286,14 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     K extends ColumnName<U> = Exclude<ColumnName<U>, Id>,
   >(
     this: FrameOf<Kind, U>,
-    ids: Id | readonly Id[],
-    values: K | readonly K[] | null,
+    ids: OneOrList<Id | Column<unknown>>,
+    values: OneOrList<K | Column<unknown>> | null,
     nameColumn: Name,
     valueColumn: Value,
   ): FrameOf<Kind, Simplify<Pick<U, Id> & Record<Name, string> & Record<Value, U[K]>>>;
   unpivot(ids: unknown, values: unknown, nameColumn: string, valueColumn: string): unknown {
-    const kept = nameList(ids, "unpivot", 0);
-    const turned = values === null ? undefined : nameList(values, "unpivot", 1);
+    const kept = namesOf(ids, "unpivot", 0);
+    const turned = values === null ? undefined : namesOf(values, "unpivot", 1);
     const added = [nameColumn, valueColumn] as const;
     requireNames([...added], "unpivot");
     return this.derive(
@@ -307,9 +316,14 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     return this.derive("alias", (input) => frames.alias(input, name));
   }
 
-  /** Removes columns. After a join, `price` removes that column of both sides, and `t.price` that of one. */
-  drop<K extends ColumnName<T & Q>>(...names: K[]): FrameOf<Kind, Without<T, K>, Q> {
-    requireNames(names, "drop");
+  /**
+   * Removes columns, and ignores the names that it lacks. After a join, `price` removes that column of both sides, and
+   * `t.price` or `other.col("price")` that of one.
+   */
+  drop<K extends ColumnName<T & Q> = never>(
+    ...columns: OneOrList<K | Column<unknown>>[]
+  ): FrameOf<Kind, Without<T, K>, Q> {
+    const names = namesOf(columns, "drop");
     const known = this.node.names;
     const kept = frames.plainNames(names, known) && frames.withoutNames(known, names);
     return this.derive("drop", (input) => frames.drop(input, names), kept ?? null);
@@ -327,8 +341,21 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     return this.derive("unnest", (input, builder) => frames.unnest(input, name, builder), null);
   }
 
+  /** PySpark's names for `fillna`, `dropna` and `replace`. */
+  get na(): {
+    fill: BaseDataFrame<Kind, T, Q>["fillna"];
+    drop: BaseDataFrame<Kind, T, Q>["dropna"];
+    replace: BaseDataFrame<Kind, T, Q>["replace"];
+  } {
+    const bound = (method: "fillna" | "dropna" | "replace") => (this[method] as () => void).bind(this) as never;
+    return { fill: bound("fillna"), drop: bound("dropna"), replace: bound("replace") };
+  }
+
   /** Replaces null and NaN in all columns, or those of `subset`, that can hold `value` exactly. A null in a numeric column that cannot is `DEFAULT_IGNORED`. */
-  fillna(value: FillValue, options?: SubsetOptions<ColumnName<T & Q>>): FrameOf<Kind, T, Q>;
+  fillna(
+    value: FillValue,
+    options?: SubsetOptions<ColumnName<T & Q>> | OneOrList<ColumnName<T & Q>>,
+  ): FrameOf<Kind, T, Q>;
   /**
    * Replaces null and NaN in the named columns. An action fails with `SQL_ANALYSIS` if a column cannot hold its value.
    *
@@ -338,7 +365,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   fillna<V extends { readonly [K in keyof T]?: FillValue }>(
     values: V,
   ): FrameOf<Kind, { [K in keyof T]: K extends keyof V ? NonNullable<T[K]> : T[K] }, Q>;
-  fillna(given: unknown, options: object = {}): unknown {
+  fillna(given: unknown, options: unknown = {}): unknown {
     const subset = subsetOf(options, "fillna");
     const entries = isFillValue(given) ? undefined : isRecord(given) ? Object.entries(given) : [];
     if (entries !== undefined && (entries.length === 0 || !entries.every(([, value]) => isFillValue(value))))
@@ -361,12 +388,12 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   replace(
     old: FillValue | readonly FillValue[],
     value: FillValue | null | readonly (FillValue | null)[],
-    options?: SubsetOptions<ColumnName<T & Q>>,
+    options?: SubsetOptions<ColumnName<T & Q>> | OneOrList<ColumnName<T & Q>>,
   ): FrameOf<Kind, T, Q>;
   /** Replaces each key of a Map, or of an object, by its value. */
   replace(
     replacements: ReadonlyMap<FillValue, FillValue | null> | Readonly<Record<string, string | null>>,
-    options?: SubsetOptions<ColumnName<T & Q>>,
+    options?: SubsetOptions<ColumnName<T & Q>> | OneOrList<ColumnName<T & Q>>,
   ): FrameOf<Kind, T, Q>;
   replace(first: unknown, second?: unknown, third?: unknown): unknown {
     const hasPairs = first instanceof Map || (isRecord(first) && !isFillValue(first));
@@ -387,12 +414,13 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
    * @example orders.dropna({ subset: ["total"] })
    * @see Spark's `DataFrame.dropna`
    */
-  dropna(options: DropnaOptions<FieldPathName<T & Q>> = {}): FrameOf<Kind, T, Q> {
+  dropna(given: DropnaOptions<FieldPathName<T & Q>> | "any" | "all" = {}): FrameOf<Kind, T, Q> {
+    const options = typeof given === "string" ? { how: given } : given;
     checkOptions(options, "dropna", ["how", "thresh", "subset"]);
     const { how = "any", thresh } = options;
     if (how !== "any" && how !== "all") throw invalidArgument("dropna", '"any" or "all" as how', how);
     if (thresh !== undefined) requireInteger(thresh, "dropna", "thresh", 0);
-    const names = options.subset === undefined ? undefined : nameList(options.subset, "dropna", 1);
+    const names = options.subset === undefined ? undefined : namesOf(options.subset, "dropna", 1);
     return this.derive("dropna", (input, builder) =>
       usingFields(input, names ?? [], (rows) => dropMissing(rows, { how, thresh, subset: names }, builder)),
     );
@@ -400,13 +428,13 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
 
   /**
    * Keeps the rows for which the condition is true. Combine conditions with `and` and `or`, never with `&&` or `||`.
+   * Text is code, as in `sparkExpr`.
    *
+   * @example orders.where("total > 10").where(col("country").eq("FR"))
    * @throws INVALID_ARGUMENT if the function builds a condition and does not use it
    */
-  where(condition: (c: Columns<T & Q>) => Condition): FrameOf<Kind, T, Q> {
-    const [{ node }, checkUnused] = trackColumns("where", "condition", () =>
-      requireColumn(evaluate(condition, "where"), "where"),
-    );
+  where(condition: RowCondition<T & Q>): FrameOf<Kind, T, Q> {
+    const [{ node }, checkUnused] = trackColumns("where", "condition", () => conditionOf(condition, "where"));
     return this.derive("where", async (input, builder) => {
       await checkUnused(scopeOf(input), builder);
       return frames.withWiderRows(input, [node], builder, (rows, conditions) => conditions.reduce(filter, rows));
@@ -414,7 +442,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   }
 
   /** The same as `where`. */
-  filter(condition: (c: Columns<T & Q>) => Condition): FrameOf<Kind, T, Q> {
+  filter(condition: RowCondition<T & Q>): FrameOf<Kind, T, Q> {
     return this.where(condition);
   }
 
@@ -425,14 +453,19 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
 
   /**
    * Keeps one row for each combination of the named columns, or of all columns. It is the first in the order of a preceding
-   * `orderBy`, or else of the files. After a join or a grouping it is any, but the same in every action.
+   * `orderBy`, or else of the files. After a join or a grouping of unsorted rows it is any, but the same in every action.
    */
-  dropDuplicates(...names: ColumnName<T & Q>[]): FrameOf<Kind, T, Q> {
-    requireNames(names, "dropDuplicates");
+  dropDuplicates(...columns: OneOrList<ColumnName<T & Q>>[]): FrameOf<Kind, T, Q> {
+    const names = namesOf(columns, "dropDuplicates");
     const keyNames = names.length === 0 ? ["*"] : names;
     return this.derive("dropDuplicates", async (rows, builder) => {
       const keys = [...new Set(columnsNamed(rows, keyNames).map(({ id }) => id))];
-      const input = await frames.withComparableKeys(rows, keys, builder);
+      const chooses = keys.length < visibleColumns(rows).length;
+      const input = await frames.withComparableKeys(
+        chooses ? await inEarlierOrder(rows, builder) : rows,
+        keys,
+        builder,
+      );
       return { kind: "distinct", input, keys, columns: input.columns };
     });
   }
@@ -462,39 +495,31 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     on: K | readonly K[],
     how?: How,
   ): FrameOf<Kind, Joined<L, R, K, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
-  /** Joins on any condition. The result has all columns of both sides, except in a semi or anti join. */
+  /** Joins on any condition, or on all of a list. The result has all columns of both sides, except in a semi or anti join. */
   join<L, LQ, R, RQ, How extends JoinType = "inner">(
     this: FrameOf<Kind, L, LQ>,
     other: DataFrame<R, RQ>,
-    on: (left: Columns<L & LQ>, right: Columns<R & RQ>) => Condition,
+    on: OneOrList<Condition> | ((left: Columns<L & LQ>, right: Columns<R & RQ>) => Condition),
     how?: How,
   ): FrameOf<Kind, Joined<L, R, never, JoinKind<How>>, JoinedQualifiers<LQ, RQ, JoinKind<How>>>;
   join(other: unknown, on: unknown, type: JoinType = "inner"): unknown {
     const how = joinKind(type);
-    if (typeof on === "function") {
-      refuseIgnoredDefaults(on, "join", "rows");
-      const [{ node }, checkUnused] = trackColumns("join", "condition", () =>
-        requireColumn(callBack(on, columnsOf("left"), columnsOf("right")), "join"),
-      );
-      return this.combine(
-        "join",
-        other,
-        async (left, right, builder) => {
-          const scope = scopeOf(left, right);
-          await checkUnused(scope, builder);
-          return join(left, right, how, [await builder.bind(node, scope)]);
-        },
-        (left, right) => joinedNames(left, right, [], how),
-      );
+    const given = [on].flat();
+    if (typeof on !== "function" && !(given[0] instanceof Column)) {
+      requireNames(given, "join", 1);
+      return this.#join("join", other, how, given, (left, right) => joinOnKeys(left, right, how, given));
     }
-    const names = [on].flat();
-    requireNames(names, "join", 1);
-    return this.combine(
-      "join",
-      other,
-      (left, right) => joinOnKeys(left, right, how, names),
-      (left, right) => joinedNames(left, right, names, how),
+    if (typeof on === "function") refuseIgnoredDefaults(on, "join", "rows");
+    const [conditions, checkUnused] = trackColumns("join", "condition", () =>
+      (typeof on === "function" ? [callBack(on, columnsOf("left"), columnsOf("right"))] : given).map((each) =>
+        requireColumn(each, "join"),
+      ),
     );
+    return this.#join("join", other, how, [], async (left, right, builder) => {
+      const scope = scopeOf(left, right);
+      await checkUnused(scope, builder);
+      return join(left, right, how, await Array.fromAsync(conditions, ({ node }) => builder.bind(node, scope)));
+    });
   }
 
   /** Returns every combination of a row of this DataFrame and a row of the other. */
@@ -503,12 +528,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     other: DataFrame<R, RQ>,
   ): FrameOf<Kind, Simplify<SideBySide<L, R>>, JoinedQualifiers<LQ, RQ, "inner">>;
   crossJoin(other: unknown): unknown {
-    return this.combine(
-      "crossJoin",
-      other,
-      (left, right) => join(left, right, "inner", []),
-      (left, right) => joinedNames(left, right, [], "inner"),
-    );
+    return this.#join("crossJoin", other, "inner", [], (left, right) => join(left, right, "inner", []));
   }
 
   /** Groups by the named columns or fields. Nulls form a group. */
@@ -517,7 +537,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     ...names: K[]
   ): GroupedData<U & UQ, Picked<U, UQ, K>, UQ, Kind>;
   /**
-   * A key may also be a function that returns named columns, or a time window, which is named `window`. The aggregates read
+   * A key may also be computed, as in `select`. A time window is named `window`. The aggregates read
    * the columns of this DataFrame, also where a key has the name of one.
    *
    * @example orders.groupBy("country", (c) => ({ large: c.total.gt(100) })).count()
@@ -531,8 +551,24 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   }
 
   /** Aggregates all rows into one. */
-  agg<S extends Selection>(aggregates: (c: Columns<T & Q>) => S): FrameOf<Kind, Selected<S>> {
-    return this.group<object, unknown>("agg", [], "").agg(aggregates) as never;
+  agg<S extends Selection>(aggregates: (c: Columns<T & Q>) => S): FrameOf<Kind, Selected<S>>;
+  /** Also takes columns, as `GroupedData.agg` does. */
+  agg<U, const Given extends readonly Aggregates[]>(
+    this: FrameOf<Kind, U>,
+    ...aggregates: Given
+  ): FrameOf<Kind, Simplify<KeyColumns<U, unknown, Given> & Untyped<U>>>;
+  agg(...aggregates: unknown[]): unknown {
+    return this.group<object, unknown>("agg", [], "").agg(...(aggregates as never[]));
+  }
+
+  /**
+   * Returns the name of each column with Spark's name for its type, such as "bigint" or "array<string>".
+   *
+   * @example const texts = (await orders.dtypes()).filter(([, type]) => type === "string")
+   */
+  async dtypes(options: ActionOptions = {}): Promise<[name: string, type: string][]> {
+    const columns = await this.run("dtypes", options, async (query) => query.withBigintSums().columns, true);
+    return deltaFieldsOf(columns).map(({ name, type }) => [name, sparkTypeName(type)]);
   }
 
   /** Returns the names of the columns, and their types as DuckDB's `DESCRIBE` writes them. */
@@ -560,12 +596,6 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   }
 
   /** @internal PySpark has this method, so a call in JavaScript gets advice. */
-  col(name: string): never {
-    const advice = `Write (c) => c.${name} or col("${name}"). After a join, name each side with alias("a"), and write col("a.${name}")`;
-    throw new VolleyError("SQL_UNSUPPORTED", `a DataFrame has no method col. ${advice}`);
-  }
-
-  /** @internal Likewise. */
   createGlobalTempView(_name: string): never {
     throw noGlobalViews();
   }
@@ -605,20 +635,27 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
       names: names ?? undefined,
       origin: node,
       inputs: () => [node, ...others],
-      plansInputsApart: method === "repartition",
+      plansInputsApart: ["repartition", "coalesce", "sortWithinPartitions"].includes(method),
       build: async (builder) => build(await builder.resolve(node), builder),
     });
     return frame as FrameOf<Kind, U, UQ>;
   }
 
-  /** Runs a callback that may enumerate the columns. The check fails if it has seen other names than an action finds. */
-  #selection(method: string, callback: unknown): [[string, Column][], Check] {
+  /** Returns the names of the columns of some keys, or null if only an action finds them. */
+  #namesOfKeys(keys: readonly Key[]): string[] | null {
+    const written = keys.filter((key) => typeof key === "string");
+    return frames.plainNames(written, this.node.names) === undefined ? null : keys.map(nameOfKey);
+  }
+
+  /** A callback among the arguments may enumerate the columns. The check fails if it has seen other names than an action finds. */
+  #selection(method: string, given: readonly unknown[]): [Key[], Check] {
     let listed: frames.Names;
     const list = () => {
       listed = this.node.names;
       return listed;
     };
-    const [columns, checkUnused] = trackColumns(method, "columns", () => selectionOf(callback, method, list));
+    const [columns, checkUnused] = trackColumns(method, "columns", () => keysOf(given, method, list));
+    requireNames(columns.map(nameOfKey), method, 1);
     const check: Check = async (input, builder) => {
       if (
         listed !== undefined &&
@@ -633,12 +670,8 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     return [columns, check];
   }
 
-  #withColumns<U, UQ>(
-    method: string,
-    columns: readonly (readonly [string, Column])[],
-    check: Check,
-  ): FrameOf<Kind, U, UQ> {
-    const added = columns.map(([name]) => name);
+  #withColumns<U, UQ>(method: string, columns: readonly Key[], check: Check): FrameOf<Kind, U, UQ> {
+    const added = columns.map(nameOfKey);
     const build: Build = async (input, builder) => {
       await check(input, builder);
       requireDistinct(added);
@@ -649,18 +682,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     return this.derive(method, build, byLowerCase && [...byLowerCase.values()]);
   }
 
-  /** `required` are the columns that must exist. */
-  #rename<U, UQ>(
-    method: string,
-    pairs: readonly (readonly [string, string])[],
-    required: readonly string[],
-  ): FrameOf<Kind, U, UQ> {
-    const build: Build = (input) => {
-      for (const name of required) {
-        if (matchingColumns(input.columns, name).length === 0) throw missingColumn(input.columns, name);
-      }
-      return frames.rename(input, pairs);
-    };
+  #rename<U, UQ>(method: string, pairs: readonly (readonly [string, string])[]): FrameOf<Kind, U, UQ> {
     const known = this.node.names;
     const renamed = (old: string) => pairs.reduce((name, [from, to]) => (sameName(name, from) ? to : name), old);
     const isPlain =
@@ -668,21 +690,37 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
         pairs.map(([from]) => from),
         known,
       ) !== undefined;
-    return this.derive(method, build, (isPlain && known?.map(renamed)) || null);
+    return this.derive(method, (input) => frames.rename(input, pairs), (isPlain && known?.map(renamed)) || null);
+  }
+
+  #join(
+    method: string,
+    other: unknown,
+    how: Parameters<typeof join>[2],
+    keys: readonly string[],
+    build: Combine,
+  ): unknown {
+    const own = this.node;
+    const node = nodeOf(other, this.session, method);
+    const ofSides: Combine = (left, right, builder) =>
+      own === node
+        ? build(left, right, builder)
+        : build(forgetOrigin(left, node.qualifier), forgetOrigin(right, own.qualifier), builder);
+    return this.combine(method, other, ofSides, (left, right) => joinedNames(left, right, keys, how));
   }
 
   /** @internal */
   protected combine<U, UQ>(
     method: string,
     other: unknown,
-    build: (left: Frame, right: Frame, builder: QueryBuilder) => Frame | Promise<Frame>,
-    namesOf = (left: frames.Names, _right: frames.Names) => left,
+    build: Combine,
+    namesOfBoth = (left: frames.Names, _right: frames.Names) => left,
   ): FrameOf<Kind, U, UQ> {
     const node = this.otherSide(other, method);
     return this.derive(
       method,
       async (left, builder) => build(left, await builder.resolve(node), builder),
-      namesOf(this.node.names, node.names) ?? null,
+      namesOfBoth(this.node.names, node.names) ?? null,
       [node],
     );
   }
@@ -693,9 +731,12 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     given: readonly unknown[],
     grouping: AggregateFrame["grouping"],
   ): GroupedData<T & Q, Keys, KeysQ, Kind> {
-    const [keys, checkKeys] = trackColumns(method, "columns", () => given.flatMap((key) => keysOf(key, method)));
+    const [keys, checkKeys] = trackColumns(method, "columns", () => keysOf(given, method));
     return new GroupedData((aggregates, pivoted) => {
-      const [columns, checkUnused] = trackColumns("agg", "columns", () => selectionOf(aggregates, "agg"));
+      const [columns, checkUnused] = trackColumns("agg", "columns", () =>
+        typeof aggregates === "string" ? undefined : keysOf(aggregates.flatMap(aggregatesOf), "agg"),
+      );
+      if (columns !== undefined) requireNames(columns.map(nameOfKey), "agg", 1);
       if (pivoted !== undefined && this.isStreaming) throw notOnStreams("pivot");
       if (pivoted !== undefined && grouping !== "")
         throw new VolleyError("INVALID_ARGUMENT", `pivot follows groupBy, not ${method}`);
@@ -703,7 +744,11 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
         await checkKeys(scopeOf(ungrouped), builder);
         const { rows, keyItems } = await withKeys(ungrouped, keys, builder);
         await checkUnused(scopeOf(rows), builder);
-        const items = await frames.bindItems(columns, rows, builder);
+        const items = await frames.bindItems(
+          columns ?? (await ofAllNumbers(aggregates as string, ungrouped, builder)),
+          rows,
+          builder,
+        );
         const input = await withFileNameFor(frames.valuesOf(items), rows, builder);
         if (pivoted === undefined) return frames.aggregate(input, keyItems, items, grouping);
         const { column, values } = pivoted;
@@ -711,9 +756,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
           values === undefined ? await findPivot(this.node, column, builder) : { column, values, isText: false };
         return pivot(input, keyItems, found, items, builder);
       };
-      const written = keys.map((key) => (typeof key === "string" ? key : key[0]));
-      const names = pivoted === undefined ? frames.plainNames(written, this.node.names) : undefined;
-      return this.derive("agg", build, names === undefined ? null : [...names, ...columns.map(([name]) => name)]);
+      return this.derive("agg", build, pivoted || !columns ? null : this.#namesOfKeys([...keys, ...columns]));
     });
   }
 
@@ -734,67 +777,9 @@ export function nodeOf(frame: unknown, session: SessionState, method: string): Q
   throw new VolleyError("INVALID_ARGUMENT", `${method}: the DataFrames belong to different contexts`);
 }
 
-/** Returns the keys that one argument of `groupBy` stands for. */
-function keysOf(given: unknown, method: string): Key[] {
-  const key = typeof given === "function" ? evaluate(given, method) : given;
-  if (key instanceof Column) return [keyOfColumn(requireColumn(key, method), method)];
-  if (typeof given === "function") return namedColumns(key, method);
-  const names = [key];
-  requireNames(names, method);
-  return names;
-}
-
-function subsetOf(options: object, method: string): string[] | undefined {
+function subsetOf(given: unknown, method: string): string[] | undefined {
+  const options = typeof given === "string" || Array.isArray(given) ? { subset: given } : (given as object);
   checkOptions(options, method, ["subset"]);
   if (!("subset" in options) || options.subset === undefined) return undefined;
-  return nameList(options.subset, method, 1);
-}
-
-/** Returns one name, or an array of at least `least` names, as a new array. */
-function nameList(given: unknown, method: string, least: number): string[] {
-  const names: unknown[] = [given].flat();
-  requireNames(names, method, least);
-  return names;
-}
-
-function unknownColumns(): VolleyError {
-  return new VolleyError(
-    "INVALID_ARGUMENT",
-    "the columns cannot be listed or spread here, because only an action finds their names. Use withColumns to keep " +
-      "all columns, drop to remove some, or await columns() for the names",
-  );
-}
-
-/** Any name is a column, because the names may not be known until an action runs. `list` returns them if they are. */
-export function columnsOf(side?: string, list = (): frames.Names => undefined): object {
-  const get = (_: object, name: string | symbol) => (typeof name === "string" ? namedColumn(name, side) : undefined);
-  const ownKeys = () => {
-    const names = list();
-    if (names === undefined) throw unknownColumns();
-    return [...new Set(names)];
-  };
-  return new Proxy({}, { get, ownKeys, getOwnPropertyDescriptor: () => ({ enumerable: true, configurable: true }) });
-}
-
-export function evaluate(callback: unknown, method: string, list?: () => frames.Names): unknown {
-  if (typeof callback !== "function")
-    throw invalidArgument(method, "a function of the columns, such as (c) => c.total", callback);
-  refuseIgnoredDefaults(callback, method, "rows");
-  return callBack(callback, columnsOf(undefined, list));
-}
-
-function selectionOf(callback: unknown, method: string, list?: () => frames.Names): [string, Column][] {
-  return namedColumns(evaluate(callback, method, list), method);
-}
-
-function namedColumns(selection: unknown, method: string): [string, Column][] {
-  if (!isRecord(selection) || selection instanceof Column) {
-    throw invalidArgument(
-      method,
-      "a function that returns named columns, such as (c) => ({ total: c.total })",
-      selection,
-    );
-  }
-  requireNames(Object.keys(selection), method, 1);
-  return Object.entries(selection).map(([name, column]) => [name, requireColumn(column, method)]);
+  return namesOf(options.subset, method, 1);
 }

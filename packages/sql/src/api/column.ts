@@ -3,7 +3,15 @@
 import { VolleyError } from "volley";
 import { copyOfData, type ValueType } from "volley/schema";
 import { LIST_VALUES_MAX } from "../base/limits.js";
-import { call, type Expression, type Interpolated, interpolate, stringLiteral, template } from "../expression/node.js";
+import {
+  call,
+  type Expression,
+  type Interpolated,
+  interpolate,
+  type NameNode,
+  stringLiteral,
+  template,
+} from "../expression/node.js";
 import { matchingColumns } from "../frame/columns.js";
 import type { Frame } from "../frame/node.js";
 import { connect } from "../spark/division.js";
@@ -15,6 +23,8 @@ import { misplacedId } from "../spark/unsupported.js";
 import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
+import { takesName } from "./name-operands.js";
+import { isInCallback } from "./recorded-calls.js";
 import type { Simplify, ValueOf } from "./row-types.js";
 import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
@@ -25,9 +35,13 @@ export type Declared = (input: Frame) => ValueType | undefined;
 export interface ColumnParts {
   readonly declared?: Declared;
   readonly kind?: ColumnKind;
+  readonly label?: string | undefined;
 }
 
 const CONDITION: ColumnParts = { kind: "condition" };
+
+/** @internal The expressions that change or read other rows, which cannot be combined freely. */
+export const nodeToKind = new WeakMap<Expression, "generator" | "window">();
 
 /** The JavaScript values of NULL. It is `undefined` in a column that a zod schema declares as optional. */
 export type Missing = null | undefined;
@@ -37,6 +51,18 @@ export type Widen<T> = T extends number | bigint ? number : T extends string ? s
 
 /** A column of type `T`, or a JavaScript value of that type, which becomes a query parameter. */
 export type Operand<T> = Column<T> | T;
+
+/** A column of type `T`, or the name of a column. */
+export type ColumnOrName<T = unknown> = Column<T> | string;
+
+/** A value or a list of values, as PySpark's methods take their columns. */
+export type OneOrList<T> = T | readonly T[];
+
+/** A column that `alias` has named. */
+export interface Aliased<T, Name extends string> extends Column<T> {
+  /** Carries the name for the compiler. It does not exist at run time. */
+  readonly aliasName: Name;
+}
 
 /** The type of the values of an operand. */
 export type TypeOf<O> = O extends Column<infer T> ? T : Widen<O>;
@@ -49,7 +75,9 @@ export type Comparable<T> = unknown extends T
   ? unknown
   : NonNullable<T> extends number | bigint
     ? Numeric
-    : Column<Widen<NonNullable<T>> | Missing> | Widen<NonNullable<T>> | null;
+    : NonNullable<T> extends Date
+      ? Column<Date | string | Missing> | Date | string | null
+      : Column<Widen<NonNullable<T>> | Missing> | Widen<NonNullable<T>> | null;
 
 /** A numeric operand. */
 export type Numeric = Column<number | bigint | Missing> | number | bigint | null;
@@ -144,8 +172,8 @@ export class SortOrder {
   }
 }
 
-/** A column, sorted in ascending order with nulls first, or a `SortOrder`. */
-export type SortKey = Column<unknown> | SortOrder;
+/** A column or its name, sorted in ascending order with nulls first, or a `SortOrder`. */
+export type SortKey<Name extends string = string> = Name | Column<unknown> | SortOrder;
 
 /** The partitioning, order and frame of a window function. Start with `Window.partitionBy` or `Window.orderBy`. */
 export class WindowSpec {
@@ -161,17 +189,17 @@ export class WindowSpec {
   }
 
   /** Computes the function separately for each combination of values. Without it, all rows go to one task. */
-  partitionBy(...columns: Column<unknown>[]): WindowSpec {
+  partitionBy(...columns: OneOrList<ColumnOrName>[]): WindowSpec {
     return new WindowSpec(
-      columns.map((column) => requireColumn(column, "partitionBy").node),
+      columns.flat().map((column) => toColumn(column, "partitionBy").node),
       this.#order,
       this.#frame,
     );
   }
 
   /** Orders the rows of each partition. The frame then ends at the current row and its peers, unless one is set. */
-  orderBy(...keys: SortKey[]): WindowSpec {
-    return new WindowSpec(this.#partitions, keys.map(orderKeyOf), this.#frame);
+  orderBy(...keys: OneOrList<SortKey>[]): WindowSpec {
+    return new WindowSpec(this.#partitions, keys.flat().map(orderKeyOf), this.#frame);
   }
 
   /**
@@ -270,11 +298,15 @@ export class Column<out T = unknown> {
   readonly node: Expression;
   /** @internal */
   readonly declared: Declared;
+  /** @internal The name that `alias` has given it. */
+  readonly label: string | undefined;
 
   /** @internal */
-  constructor(node: Expression, { declared = () => undefined, kind = "expression" }: ColumnParts = {}) {
+  constructor(node: Expression, { declared = () => undefined, kind = "expression", label }: ColumnParts = {}) {
     this.node = node;
     this.declared = declared;
+    this.label = label;
+    if (kind === "generator" || kind === "window") nodeToKind.set(node, kind);
     markBuilt(this, kind);
   }
 
@@ -289,6 +321,17 @@ export class Column<out T = unknown> {
       "a column is not a JavaScript value, so template strings and operators such as + and > do not work on it. " +
         "Use its methods, such as plus and gt, or concat(...), or the tag expr`...`",
     );
+  }
+
+  /**
+   * Names the column for `select`, `agg`, `groupBy` and `struct`.
+   *
+   * @example orders.groupBy("country").agg(sum("total").alias("revenue"))
+   */
+  alias<Name extends string>(name: Name): Aliased<T, Name> {
+    requireNames([name], "alias");
+    markUsed(this);
+    return new Column(this.node, { declared: this.declared, label: name }) as Aliased<T, Name>;
   }
 
   /** `=`. A comparison with NULL is NULL; see `eqNullSafe` and `isNull`. */
@@ -474,7 +517,7 @@ export class Column<out T = unknown> {
    * @example c.email.endsWith(".org")
    */
   endsWith<A extends string | Missing, O extends Textual>(this: Column<A>, text: O): Result<boolean, A, O> {
-    return sparkFunction("endswith", [this, text], CONDITION);
+    return operate("endswith", [this, text], CONDITION);
   }
 
   /**
@@ -487,6 +530,19 @@ export class Column<out T = unknown> {
   }
 
   /**
+   * The same as `substring`.
+   *
+   * @example c.zip.substr(1, 2)
+   */
+  substr<A extends string | Missing>(
+    this: Column<A>,
+    start: Operand<number>,
+    size: Operand<number>,
+  ): Result<string, A> {
+    return sparkFunction("substring", [this, start, size]);
+  }
+
+  /**
    * Converts to a type, which has Spark's or DuckDB's name. As in Spark, a cast to an integer truncates, and gives the Unix
    * seconds of a timestamp. `timestamp` is an instant, `timestamp_ntz` has no zone, and `decimal` is `decimal(10, 0)`. A
    * value that cannot be converted, such as the text "1.5" to an integer, is `SQL_EXECUTION`.
@@ -496,6 +552,11 @@ export class Column<out T = unknown> {
   cast<A, Type extends string>(this: Column<A>, type: Type): Result<ValueOf<Type>, A> {
     requireNames([type], "cast");
     return operate("column_cast", [this, constant(type)]);
+  }
+
+  /** The same as `cast`. */
+  astype<A, Type extends string>(this: Column<A>, type: Type): Result<ValueOf<Type>, A> {
+    return this.cast(type);
   }
 
   /**
@@ -582,6 +643,26 @@ export class Column<out T = unknown> {
     return this.asc().nullsLast();
   }
 
+  /** The same as `asc`. */
+  ascNullsFirst(): SortOrder {
+    return this.nullsFirst();
+  }
+
+  /** The same as `nullsLast`. */
+  ascNullsLast(): SortOrder {
+    return this.nullsLast();
+  }
+
+  /** Sorts in descending order, with nulls first. */
+  descNullsFirst(): SortOrder {
+    return this.desc().nullsFirst();
+  }
+
+  /** The same as `desc`. */
+  descNullsLast(): SortOrder {
+    return this.desc();
+  }
+
   /**
    * Evaluates an aggregate or a window function over a window.
    *
@@ -596,9 +677,9 @@ export class Column<out T = unknown> {
 }
 
 /** Returns a column of the input. In a join or a merge, `side` is the input that has it. */
-export function namedColumn<T>(name: string, side?: string): Column<T> {
+export function namedColumn<T>(name: string, more?: Pick<NameNode, "side" | "isOperand">): Column<T> {
   return new Column(
-    { kind: "name", name, side },
+    { kind: "name", name, ...more },
     {
       kind: "reference",
       declared: ({ columns }) => matchingColumns(columns, name)[0]?.declared,
@@ -645,9 +726,27 @@ export function constant(text: string): Column<string> {
 }
 
 /**
+ * Replaces each string by a column where PySpark takes it as a name. In a callback, where `c.name` is at hand, a string
+ * beside a column stays text.
+ */
+export function withNames(given: readonly unknown[], isName: (index: number) => boolean): unknown[] {
+  const areText = isInCallback() && given.some((operand) => operand instanceof Column);
+  return given.map((value, index) => {
+    if (typeof value !== "string" || !isName(index)) return value;
+    return areText ? new Column({ kind: "value", value, mayBeName: true }) : namedColumn(value, { isOperand: true });
+  });
+}
+
+/** Returns the operands of one of Spark's functions. A function of any number of columns also takes one list of them. */
+export function operandsOf(name: SparkFunctionName, given: readonly unknown[]): unknown[] {
+  const isList = given.length === 1 && SPARK_FUNCTIONS[name].operands[1] === Number.POSITIVE_INFINITY;
+  return withNames(isList ? given.flat() : given, (index) => takesName(name, index));
+}
+
+/**
  * Returns a call of one of Spark's functions. Optional operands at the end may be undefined.
  *
- * @throws INVALID_ARGUMENT if no operand is a column: a string would be a constant, whereas users of Spark mean a name
+ * @throws INVALID_ARGUMENT if no operand is a column or a name
  */
 export function sparkFunction<T>(
   name: SparkFunctionName,
@@ -656,18 +755,25 @@ export function sparkFunction<T>(
 ): Column<T> {
   const { operands: range, constant: fixed, kind }: SparkFunction = SPARK_FUNCTIONS[name];
   const method = name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
-  const operands = [...given];
+  const operands = operandsOf(name, given);
   const isOptional = () => operands.length > range[0] && Number.isFinite(range[1]);
   while (isOptional() && operands.at(-1) === undefined) operands.pop();
   if (operands.length < range[0]) throw invalidArgument(method, `at least ${range[0]} operands`, operands.length);
   if (operands.length > 0 && !operands.some((operand) => operand instanceof Column))
-    throw invalidArgument(method, "a column, such as c.name or lit(1)", operands[0]);
+    throw invalidArgument(method, "a column or its name, such as c.name or lit(1)", operands[0]);
   if (fixed !== undefined && fixed.index < operands.length) {
-    const text = operands[fixed.index];
+    const text = literalOf(operands[fixed.index]);
     if (typeof text !== "string") throw invalidArgument(method, "a constant pattern or unit", text);
     operands.splice(fixed.index, 1, ...fixed.convert(text).map((each) => (fixed.shapesSql ? constant(each) : each)));
   }
   return operate(name, operands, kind === "generator" ? { ...parts, kind } : parts);
+}
+
+/** Returns the value of `lit(value)`, which PySpark needs for some patterns, and any other operand as it is. */
+export function literalOf(operand: unknown): unknown {
+  if (!(operand instanceof Column) || operand.node.kind !== "value") return operand;
+  markUsed(operand);
+  return operand.node.value;
 }
 
 /** For an expression that returns one of its operands. */
@@ -703,6 +809,11 @@ export function requireColumn(value: unknown, method: string): Column {
   return value;
 }
 
+/** Like `requireColumn`, where a string can only be a name. */
+export function toColumn(value: unknown, method: string): Column {
+  return requireColumn(typeof value === "string" ? namedColumn(value) : value, method);
+}
+
 export function orderKeyOf(key: SortKey): OrderKey {
-  return (key instanceof SortOrder ? key : requireColumn(key, "orderBy").asc()).key;
+  return (key instanceof SortOrder ? key : toColumn(key, "orderBy").asc()).key;
 }

@@ -13,12 +13,16 @@ import type { LimitFrame, SetFrame } from "../frame/node.js";
 import { arrowSchema } from "../types/arrow-schema.js";
 import { structType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
+import type { Columns, GroupKey, KeyColumns } from "./argument-types.js";
 import { invalidArgument, requireFractions, requireNames } from "./arguments.js";
-import { BaseDataFrame, type Columns, evaluate, type GroupKey, type KeyColumns } from "./base-data-frame.js";
-import { namedColumn, orderKeyOf, type SortKey, type Widen } from "./column.js";
+import { BaseDataFrame, type Build } from "./base-data-frame.js";
+import { type Column, type OneOrList, orderKeyOf, type SortKey, type Widen } from "./column.js";
+import { evaluate, keysOf, namesOf } from "./column-arguments.js";
+import { inputFilesOf } from "./file-names.js";
 import { count } from "./functions/aggregate.js";
 import type { GroupedData } from "./grouped-data.js";
-import { usingFields, withFieldColumns } from "./named-fields.js";
+import { withFieldColumns } from "./named-fields.js";
+import { partitioned, partitionedLike, repartition } from "./partitioning.js";
 import * as frames from "./projections.js";
 import { recordCall } from "./recorded-calls.js";
 import type { FieldPathName, FrameKind, Nullable, Picked, Row, WithBigints } from "./row-types.js";
@@ -35,6 +39,12 @@ export interface RowOptions extends ActionOptions {
 
 /** The type of the rows that an action returns with the options `O`. */
 export type RowWith<T, O> = O extends { readonly bigints: true } ? WithBigints<T> : T;
+
+/** An argument of `orderBy`: a name, a column, an order, a list of those, or a function that returns them. */
+export type SortKeys<T> = OneOrList<SortKey<FieldPathName<T>>> | ((c: Columns<T>) => OneOrList<SortKey<never>>);
+
+/** @internal The DataFrame that has cached a definition, for the statements that know it only as a view. */
+export const nodeToCached = new WeakMap<QueryNode, { cache(): unknown; unpersist(): Promise<unknown> }>();
 
 /** Makes the methods of `BaseDataFrame` return a `DataFrame`. */
 export interface BatchKind extends FrameKind {
@@ -150,8 +160,8 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
    * @example await orders.describe("total").show()
    * @see Spark's `Dataset.describe`
    */
-  describe(...names: FieldPathName<T & Q>[]): DataFrame<Record<string, string | null>> {
-    requireNames(names, "describe");
+  describe(...columns: OneOrList<FieldPathName<T & Q>>[]): DataFrame<Record<string, string | null>> {
+    const names = namesOf(columns, "describe");
     return this.derive(
       "describe",
       (input, builder) =>
@@ -173,20 +183,39 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     return this.derive("summary", (input, builder) => describeColumns(input, [], chosen, builder), null);
   }
 
-  /** Shuffles the rows into `numPartitions` partitions, by a hash of the named columns or else evenly. */
-  repartition(numPartitions: number, ...names: FieldPathName<T & Q>[]): DataFrame<T, Q>;
-  /** Shuffles by a hash of the named columns, into the session's `shufflePartitions` or else the context's default parallelism. */
-  repartition(...names: FieldPathName<T & Q>[]): DataFrame<T, Q>;
+  /** Shuffles the rows into `numPartitions` partitions, by a hash of the columns or else evenly. */
+  repartition(numPartitions: number, ...columns: OneOrList<FieldPathName<T & Q> | Column<unknown>>[]): DataFrame<T, Q>;
+  /** Shuffles by a hash of the columns, into the session's `shufflePartitions` or else the context's default parallelism. */
+  repartition(...columns: OneOrList<FieldPathName<T & Q> | Column<unknown>>[]): DataFrame<T, Q>;
   repartition(...args: unknown[]): unknown {
     const { settings, context } = this.session;
-    const hasCount = typeof args[0] !== "string";
-    const names = args.slice(hasCount ? 1 : 0);
+    const hasCount = typeof args[0] !== "string" && typeof args[0] !== "object";
     if (hasCount) requireInteger(args[0] as number, "repartition", "the number of partitions", 1);
-    requireNames(names, "repartition");
+    const keys = keysOf(args.slice(hasCount ? 1 : 0), "repartition");
     return this.derive("repartition", (input, builder) => {
       const count = hasCount ? (args[0] as number) : (settings.shufflePartitions ?? context.defaultParallelism);
-      return usingFields(input, names, (rows) => frames.repartition(rows, count, names, builder));
+      return repartition(input, count, keys, builder);
     });
+  }
+
+  /**
+   * Joins neighboring partitions until there are at most `numPartitions`, and keeps the order of the rows.
+   *
+   * @example orders.orderBy("total").coalesce(1)
+   */
+  coalesce(numPartitions: number): DataFrame<T, Q> {
+    requireInteger(numPartitions, "coalesce", "the number of partitions", 1);
+    const partitioning = { count: numPartitions, keys: [], coalesces: true };
+    return this.derive("coalesce", (input, builder) => partitioned(input, partitioning, builder));
+  }
+
+  /** Gives each partition a range of the keys, as `orderBy` does. There are at most `numPartitions`, if that is given. */
+  repartitionByRange(numPartitions: number, ...keys: SortKeys<T & Q>[]): DataFrame<T, Q>;
+  /** The same as `orderBy`. */
+  repartitionByRange(...keys: SortKeys<T & Q>[]): DataFrame<T, Q>;
+  repartitionByRange(first: unknown, ...others: unknown[]): unknown {
+    if (typeof first === "number") return this.orderBy(...(others as never[])).coalesce(first);
+    return this.orderBy(first as never, ...(others as never[]));
   }
 
   /** Groups by each prefix of the named columns, down to the grand total. The other keys are null in those rows. */
@@ -218,31 +247,25 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
   }
 
   /**
-   * Sorts in ascending order by the named columns, with nulls first. The order lasts through projections, filters, `limit`,
-   * `offset`, `rdd` and `write`.
+   * Sorts by names and columns, in ascending order with nulls first unless a key says otherwise. The order lasts through
+   * projections, filters, `limit`, `offset`, `rdd` and `write`.
+   *
+   * @example orders.orderBy("country", desc("total"))
    */
-  orderBy(...names: FieldPathName<T & Q>[]): DataFrame<T, Q>;
-  /** Sorts by expressions. Nulls come first when ascending and last when descending, unless a key says otherwise. */
-  orderBy(keys: (c: Columns<T & Q>) => SortKey | readonly SortKey[]): DataFrame<T, Q>;
-  orderBy(...args: unknown[]): DataFrame<T, Q> {
-    let keys: SortKey[];
-    if (typeof args[0] === "function" && args.length === 1) {
-      keys = [evaluate(args[0], "orderBy")].flat() as SortKey[];
-    } else {
-      requireNames(args, "orderBy");
-      keys = args.map((name) => namedColumn(name));
-    }
-    if (keys.length === 0) throw new VolleyError("INVALID_ARGUMENT", "orderBy takes at least one column");
-    const nodes = keys
-      .map(orderKeyOf)
-      .map(({ value, direction }) => template([call("sort_key", value)], (sql) => `${sql} ${direction}`));
-    return this.derive("orderBy", (input, builder) =>
-      frames.withWiderRows(input, nodes, builder, (rows, keys) => ({
-        kind: "sort",
-        input: rows,
-        keys,
-        columns: rows.columns,
-      })),
+  orderBy(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
+    return this.derive("orderBy", sortBy(keys, "orderBy"));
+  }
+
+  /** The same as `orderBy`. */
+  sort(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
+    return this.orderBy(...keys);
+  }
+
+  /** Sorts the rows of each partition that `repartition` or `coalesce` has made. Otherwise it is the same as `orderBy`. */
+  sortWithinPartitions(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
+    const sort = sortBy(keys, "sortWithinPartitions");
+    return this.derive("sortWithinPartitions", async (input, builder) =>
+      partitionedLike(input, await sort(input, builder), builder),
     );
   }
 
@@ -267,6 +290,11 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     let united = this.#setOperation<{ [K in keyof T]: T[K] | R[K & keyof R] }, unknown>("union", "UNION ALL", other);
     for (const next of more) united = united.#setOperation("union", "UNION ALL", next);
     return united;
+  }
+
+  /** The same as `union`. */
+  unionAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<{ [K in keyof T]: T[K] | R[K & keyof R] }> {
+    return this.#setOperation("unionAll", "UNION ALL", other);
   }
 
   /**
@@ -309,6 +337,11 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     return this.#setOperation("except", "EXCEPT", other);
   }
 
+  /** The same as `except`. */
+  subtract<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
+    return this.#setOperation("subtract", "EXCEPT", other);
+  }
+
   /** Like `except`, but each row of the other DataFrame removes only one copy. */
   exceptAll<R extends SameColumns<T, R>>(other: DataFrame<R>): DataFrame<T, Q> {
     return this.#setOperation("exceptAll", "EXCEPT ALL", other);
@@ -338,6 +371,7 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
       );
     }
     this.#cache = cache;
+    nodeToCached.set(this.node, this);
     this.node.cached = ({ action }) => cache.table(action);
     return this;
   }
@@ -349,10 +383,23 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
   async unpersist(): Promise<this> {
     const cache = this.#cache;
     this.#cache = undefined;
+    nodeToCached.delete(this.node);
     if (cache?.keepsVariables) this.#replaceNode();
     this.node.cached = undefined;
     await cache?.release();
     return this;
+  }
+
+  /**
+   * Computes the rows now, and resolves with a cached copy. This DataFrame itself still sees new files.
+   *
+   * @example const fixed = await orders.localCheckpoint()
+   */
+  async localCheckpoint(options: ActionOptions = {}): Promise<DataFrame<T, Q>> {
+    const copy = this.derive<T, Q>("localCheckpoint", (input) => input).cache();
+    recordCall(copy.node, "cache", [this]);
+    await copy.run("localCheckpoint", options, async () => undefined);
+    return copy;
   }
 
   /** Leaves the present node, with its cache, to the DataFrames that were derived from it. */
@@ -399,6 +446,19 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
     const [row] = await this.limit(1).#collect<RowWith<T, O>>("first", options);
     if (row !== undefined) return row;
     throw withCallSite(new VolleyError("EMPTY_COLLECTION", "first was called on a DataFrame without rows"), site);
+  }
+
+  /** Returns the first row, or null if there is none. */
+  head(): Promise<T | null>;
+  /** The same as `take`. */
+  head(n: number): Promise<T[]>;
+  async head(n?: number): Promise<unknown> {
+    return n === undefined ? ((await this.take(1))[0] ?? null) : this.take(n);
+  }
+
+  /** Returns the URIs of the files that its readers list now, as `inputFileName` writes them. It leaves out those of tables. */
+  async inputFiles(options: ActionOptions = {}): Promise<string[]> {
+    return this.run("inputFiles", options, async (query) => inputFilesOf(query.listings()), true);
   }
 
   /**
@@ -604,6 +664,21 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
       operator === "UNION ALL BY NAME" ? unitedNames : undefined,
     );
   }
+}
+
+function sortBy(given: readonly unknown[], method: string): Build {
+  const keys = given.flatMap((key) => (typeof key === "function" ? evaluate(key, method) : key)) as SortKey[];
+  if (keys.length === 0) throw new VolleyError("INVALID_ARGUMENT", `${method} takes at least one column`);
+  const nodes = keys
+    .map(orderKeyOf)
+    .map(({ value, direction }) => template([call("sort_key", value)], (sql) => `${sql} ${direction}`));
+  return (input, builder) =>
+    frames.withWiderRows(input, nodes, builder, (rows, bound) => ({
+      kind: "sort",
+      input: rows,
+      keys: bound,
+      columns: rows.columns,
+    }));
 }
 
 /** The row types that have the columns of `T` and no others. Numbers, strings and so on must stay what they are. */

@@ -21,8 +21,9 @@ import { type RefreshResult, refreshTable } from "../delta/refresh.js";
 import type { Qualifiers } from "../delta/row-expressions.js";
 import { updateRows } from "../delta/update.js";
 import { type Upsert, upsertEncoded, upsertRows } from "../delta/upsert.js";
+import type { Columns } from "./argument-types.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
-import { type Columns, nodeOf } from "./base-data-frame.js";
+import { nodeOf } from "./base-data-frame.js";
 import { hasTable } from "./catalog.js";
 import type { Condition } from "./column.js";
 import { DataFrame } from "./data-frame.js";
@@ -180,7 +181,7 @@ export class DeltaTable<Stored = Row> {
    */
   merge<S, Q>(
     source: DataFrame<S, Q>,
-    condition: string | ((target: Columns<Stored>, source: Columns<S & Q>) => Condition),
+    condition: string | Condition | ((target: Columns<Stored>, source: Columns<S & Q>) => Condition),
     parameters: Readonly<Record<string, unknown>> = {},
   ): DeltaMergeBuilder<Stored, S & Q> {
     const method = "merge";

@@ -1,6 +1,7 @@
 /** `inputFileName()` reads a column that no frame has, until a step that uses it has that column added from its scan upwards. */
 
 import { VolleyError } from "volley";
+import type { InputListing } from "volley/internal";
 import { FILE_NAME_ID, GENERATED_PREFIX, quoteString } from "../base/sql-text.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { footprintOf } from "../expression/footprint.js";
@@ -51,6 +52,20 @@ async function namedScan(scan: ScanFrame, builder: QueryBuilder): Promise<Frame>
   const named: Frame = { kind: "select", input, columns: [...scan.columns, FILE_NAME], values, conditions: [] };
   scanToNamed.set(scan, named);
   return named;
+}
+
+/** Returns the files of some listings, each once and as `uriOf` writes it. */
+export function inputFilesOf(listings: readonly InputListing[]): string[] {
+  const paths = new Set(listings.flatMap(({ files }) => files.map(({ path }) => path)));
+  return Array.from(paths, (path) => {
+    if (/^https?:\/\//.test(path)) return path;
+    const forward = process.platform === "win32" ? path.replaceAll("\\", "/") : path;
+    const escaped = ESCAPED.reduce(
+      (text, character) => text.replaceAll(character, encodeURIComponent(character)),
+      forward,
+    );
+    return path.includes("://") ? escaped : `file:///${escaped.replace(/^\//, "")}`;
+  });
 }
 
 /** Writes a path as Spark does: `/old data/a.csv` is `file:///old%20data/a.csv`. A web address is escaped already. */

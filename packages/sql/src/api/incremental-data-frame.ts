@@ -19,6 +19,8 @@ import type { Piece } from "../task/pieces.js";
 import { type Field, isTimestamp } from "../types/sql-type.js";
 import { givenSchema, namesInSchema, requireNames } from "./arguments.js";
 import { BaseDataFrame, nodeOf } from "./base-data-frame.js";
+import type { OneOrList } from "./column.js";
+import { namesOf } from "./column-arguments.js";
 import { DataFrame } from "./data-frame.js";
 import { type FrameReader, frameReader } from "./frame-reader.js";
 import type { FrameKind, FrameOf } from "./row-types.js";
@@ -94,9 +96,9 @@ export abstract class IncrementalDataFrame<Kind extends FrameKind, T, Q> extends
     return true;
   }
 
-  dropDuplicatesWithinWatermark(...names: string[]): FrameOf<Kind, T, Q> {
+  dropDuplicatesWithinWatermark(...columns: OneOrList<string>[]): FrameOf<Kind, T, Q> {
     const method = "dropDuplicatesWithinWatermark";
-    requireNames(names, method);
+    const names = namesOf(columns, method);
     const distinct = this.dropDuplicates(...(names as never[])) as this;
     return distinct.derive(method, (input) => ({ ...(input as DistinctFrame), isWithinWatermark: true }));
   }

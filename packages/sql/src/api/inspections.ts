@@ -2,14 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { CallSite } from "volley/extend";
-import {
-  type DeltaCall,
-  deltaCommitInfos,
-  existingState,
-  openDelta,
-  type TableField,
-  type TableType,
-} from "volley/formats";
+import { type DeltaCall, deltaCommitInfos, existingState, openDelta, type TableField } from "volley/formats";
 import { isRecord } from "volley/schema";
 import { BoundQuery } from "../execution/bound-query.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -17,6 +10,7 @@ import { rowsTable } from "../sources/pieces-table.js";
 import type { Action } from "../sources/table.js";
 import { Cursor, unsupportedStatement } from "../spark/text/cursor.js";
 import { is, type Token, tokenize } from "../spark/text/tokens.js";
+import { sparkTypeName } from "../spark/type-names.js";
 import { deltaFieldsOf } from "../types/delta-types.js";
 import { databasesIn, hasTable, requireDatabase, tablesIn } from "./catalog.js";
 import { Identifier } from "./identifier.js";
@@ -50,13 +44,6 @@ const HISTORY = {
   operationMetrics: TEXT_MAP,
   userMetadata: TEXT,
   engineInfo: TEXT,
-};
-/** The types for which Spark shows another name than Delta's log has. */
-const SHOWN_TYPES: Readonly<Record<string, string>> = {
-  byte: "tinyint",
-  short: "smallint",
-  integer: "int",
-  long: "bigint",
 };
 
 /** Returns undefined for any other text. `written` is the text around the values. */
@@ -155,7 +142,7 @@ function describeView(view: QueryNode): Inspection {
       const { columns } = (await BoundQuery.of(view, action)).withBigintSums();
       return deltaFieldsOf(columns).map(({ name, type }) => ({
         col_name: name,
-        data_type: typeName(type),
+        data_type: sparkTypeName(type),
         comment: null,
       }));
     },
@@ -175,7 +162,7 @@ function describeTable(session: SessionState, table: NamedTable): Inspection {
       const fields: { name: string; metadata?: { comment?: string } }[] = JSON.parse(metadata.schemaString).fields;
       const rowOf = ({ name, type }: TableField) => ({
         col_name: name,
-        data_type: typeName(type),
+        data_type: sparkTypeName(type),
         comment: fields.find((field) => field.name === name)?.metadata?.comment ?? null,
       });
       if (partitionColumns.length === 0) return columns.map(rowOf);
@@ -187,21 +174,6 @@ function describeTable(session: SessionState, table: NamedTable): Inspection {
       ];
     },
   };
-}
-
-function typeName(type: TableType): string {
-  switch (type.kind) {
-    case "primitive":
-      return SHOWN_TYPES[type.name] ?? type.name.toLowerCase();
-    case "decimal":
-      return `decimal(${type.precision},${type.scale})`;
-    case "array":
-      return `array<${typeName(type.element)}>`;
-    case "map":
-      return `map<${typeName(type.key)},${typeName(type.value)}>`;
-    case "struct":
-      return `struct<${type.fields.map((field) => `${field.name}:${typeName(field.type)}`).join(",")}>`;
-  }
 }
 
 function describeHistory(session: SessionState, cursor: Cursor): Inspection {

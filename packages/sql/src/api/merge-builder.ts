@@ -2,7 +2,7 @@ import type { ActionOptions } from "volley";
 import { CallSite, checkOptions } from "volley/extend";
 import { type Merge, type MergeResult, mergeRows } from "../delta/merge.js";
 import type { MergeClause } from "../delta/merge-clauses.js";
-import type { Columns } from "./base-data-frame.js";
+import type { Columns } from "./argument-types.js";
 import type { Column, Condition } from "./column.js";
 import type { Row } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
@@ -15,7 +15,7 @@ import { clauseOf } from "./table-expressions.js";
  */
 export interface ClauseOptions<Sides extends unknown[]> {
   /** Spark's SQL, or a callback. Without it, the clause applies to all rows that reach it. */
-  readonly condition?: string | ((...sides: Sides) => Condition) | undefined;
+  readonly condition?: string | Condition | ((...sides: Sides) => Condition) | undefined;
 }
 
 /**
@@ -24,7 +24,7 @@ export interface ClauseOptions<Sides extends unknown[]> {
  * @experimental
  */
 export type Assignments<Sides extends unknown[]> = Readonly<
-  Record<string, string | ((...sides: Sides) => Column<unknown>)>
+  Record<string, string | Column<unknown> | ((...sides: Sides) => Column<unknown>)>
 >;
 
 /**

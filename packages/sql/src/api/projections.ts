@@ -17,18 +17,19 @@ import {
   matchingColumns,
   sameName,
   scopeOf,
+  starColumns,
   visibleColumns,
   withIds,
 } from "../frame/columns.js";
 import { project, visible } from "../frame/merge.js";
 import type { AggregateFrame, Frame, Item } from "../frame/node.js";
 import { namesOf } from "../logical/nodes.js";
-import type { Table } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
 import { type Field, isInteger } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
-import type { Column } from "./column.js";
+import type { Key } from "./column-arguments.js";
 import { FILE_NAME, readsFileName, withFileName, withFileNameFor } from "./file-names.js";
+import { itemsNamed } from "./named-fields.js";
 
 /** The names of a DataFrame's columns, or undefined if only an action can find them. */
 export type Names = readonly string[] | undefined;
@@ -48,16 +49,16 @@ export function placed(items: readonly Item[]): Item[] {
 }
 
 /**
- * Binds the result of a callback, and passes it to `use`. `posexplode` reads its list twice, so a list that could differ the
+ * Binds names and computed columns, and passes them to `use`. `posexplode` reads its list twice, so a list that could differ the
  * second time first becomes a column of the input.
  */
 export async function withBoundItems(
-  columns: readonly (readonly [string, Column])[],
+  columns: readonly Key[],
   input: Frame,
   builder: QueryBuilder,
   use: (input: Frame, items: Item[]) => Frame,
 ): Promise<Frame> {
-  const [list] = columns.flatMap(([, { node }]) => repeatedListsIn(node));
+  const [list] = columns.flatMap((key) => (typeof key === "string" ? [] : repeatedListsIn(key[1].node)));
   const value = list && (await builder.bind(list, scopeOf(input)));
   const bindAndUse = async (rows: Frame, prepare?: (node: Expression) => Expression) => {
     const items = await bindItems(columns, rows, builder, prepare);
@@ -73,9 +74,9 @@ export async function withBoundItems(
   );
 }
 
-/** Binds the result of a callback. A column that keeps its name also keeps its qualifier. */
+/** Binds names and computed columns. A column that keeps its name also keeps its qualifier. */
 export async function bindItems(
-  columns: readonly (readonly [string, Column])[],
+  columns: readonly Key[],
   input: Frame,
   builder: QueryBuilder,
   prepare = (node: Expression) => node,
@@ -89,13 +90,18 @@ export async function bindItems(
     return canRepeat && matchingColumns(input.columns, name).length === 0 ? earlier : undefined;
   };
   const scope: Scope = { ...own, findEarlier, find: (name, side) => findEarlier(name) ?? own.find(name, side) };
-  for (const [name, column] of columns) {
+  for (const key of columns) {
+    if (typeof key === "string") {
+      items.push(...(await itemsNamed(input, [key], builder)));
+      continue;
+    }
+    const [name, column] = key;
     const value = await builder.bind(prepare(column.node), scope);
     const kept =
       value.kind === "column" && sameName(value.name, name)
         ? input.columns.find(({ id }) => id === value.id)
         : undefined;
-    items.push({ name, value, qualifier: kept?.qualifier, declared: column.declared(input) });
+    items.push({ name, value, qualifier: kept?.qualifier, origins: kept?.origins, declared: column.declared(input) });
   }
   return items;
 }
@@ -155,11 +161,11 @@ export async function withWiderRows(
   return { ...result, wider: () => wide };
 }
 
-/** A plain name drops all columns that have it. */
+/** A plain name drops all columns that have it, and a name that the input lacks drops none. */
 export function drop(input: Frame, names: readonly string[]): Frame {
   const dropped = names.flatMap((name) => {
     const found = matchingColumns(input.columns, name);
-    return (found.length > 0 ? found : columnsNamed(input, [name])).map(({ id }) => id);
+    return (found.length > 0 ? found : starColumns(input, name)).map(({ id }) => id);
   });
   const kept = input.columns.filter(({ id }) => !dropped.includes(id));
   return narrow(
@@ -285,26 +291,4 @@ export function aggregate(
 ): Frame {
   const items = [...keys, ...aggregates];
   return { kind: "aggregate", input, keys: valuesOf(keys), grouping, values: valuesOf(items), columns: withIds(items) };
-}
-
-/** SQL has no syntax for a shuffle, so the input is planned as a query of its own and read as a table. */
-export async function repartition(
-  input: Frame,
-  count: number,
-  names: readonly string[],
-  builder: QueryBuilder,
-): Promise<Frame> {
-  const keys = columnsNamed(input, names).map(({ id }) => input.columns.findIndex((column) => column.id === id));
-  const table: Table = {
-    columns: await builder.tableColumns(input, await builder.columnsOf(input)),
-    estimatedRows: builder.largestTableRows(),
-    label: "the result of repartition",
-    mayVary: true,
-    rows: () => builder.planner.rowsOf(input),
-    whole: "it calls repartition",
-    scan: async () => ({
-      source: { kind: "repartition", plan: await builder.planner.logicalPlan(input), count, keys },
-    }),
-  };
-  return builder.storedFrame({ table, columns: input.columns });
 }

@@ -23,6 +23,7 @@ import { countInLog, deltaTable, deltaTableAsOf } from "../sources/delta-table.j
 import type { FileFormat } from "../sources/file-format.js";
 import { FileSource } from "../sources/file-table.js";
 import { icebergTable } from "../sources/iceberg-table.js";
+import { LISTING_RULES, type ListingOptions } from "../sources/listing-options.js";
 import { MERGED_PARQUET, PARQUET } from "../sources/parquet-format.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
@@ -34,10 +35,12 @@ import { tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
+import { OptionChain, readOptions } from "./option-chain.js";
 import { withSchema } from "./projections.js";
 import { recordCall } from "./recorded-calls.js";
 import type { Row, RowOf, Schema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
+import { nameParts } from "./table-names.js";
 
 const MAX_DUCKDB_SEP_BYTES = 4;
 /** The column from which `inputFileName` is computed, unless the user has named one. */
@@ -46,7 +49,7 @@ const PATH_COLUMN = `${GENERATED_PREFIX}path`;
 /** A query selects its columns, and the session decides the partitions. */
 const WITHOUT = ["columns", "minPartitions"];
 /** `givenSchema` checks the schema of text files, which may also have type names. */
-const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined } };
+const TEXT_ROUTE = { without: WITHOUT, own: { schema: undefined, ...LISTING_RULES } };
 
 const BOOLEAN: OptionRule = [(value) => typeof value === "boolean", "true or false"];
 const EMPTY_VALUE: OptionRule = [(value) => value === "" || value === null, '"" or null'];
@@ -59,11 +62,9 @@ const DUCKDB_SEP: OptionRule = [
 export type Paths = string | URL | readonly (string | URL)[];
 
 /** The options that all readers of files with columns have. */
-export interface PathOptions {
+export interface PathOptions extends ListingOptions {
   /** Adds a text column of this name with the absolute path or the URL of each row's file. */
   readonly pathColumn?: string | undefined;
-  /** Also reads the files and directories whose names begin with `_` or `.`, except the metadata of Volley, Spark and Delta. */
-  readonly includeHidden?: boolean | undefined;
 }
 
 /** The options of CSV and JSON files. */
@@ -147,12 +148,38 @@ interface SchemaOptions extends TextOptions {
  * With a zod schema, rows have the same values and errors as in the readers of RDDs. A type that SQL cannot store throws
  * `INVALID_ARGUMENT` at once.
  */
-export class DataFrameReader {
+export class DataFrameReader extends OptionChain {
   readonly #session: SessionState;
 
   /** @internal */
   constructor(session: SessionState) {
+    super();
     this.#session = session;
+  }
+
+  /** Sets the option `schema`. */
+  schema(schema: string | Schema | RowSchema): this {
+    return this.option("schema", schema);
+  }
+
+  /**
+   * Reads the chain's format. The type argument is not checked.
+   *
+   * @example session.read.format("csv").option("header", true).option("inferSchema", true).load("orders/")
+   */
+  load<T = Row>(paths?: Paths, options: object = {}): DataFrame<T> {
+    const [format, path] = this.target("load", ["csv", "json", "parquet", "text", "delta", "iceberg"], options);
+    return (this[format] as (paths: unknown) => DataFrame<T>)(paths ?? path);
+  }
+
+  /** Like `session.table`. With an option such as `versionAsOf`, the name must be that of a Delta table. */
+  table<T = Row>(name: string): DataFrame<T> {
+    if (Object.keys(this.#options("delta", {})).length === 0) return this.#session.owner.table(name);
+    return this.delta(this.#session.tables.resolve(nameParts(name, "read.table")).path);
+  }
+
+  #options<Given extends object | undefined>(format: string, given: Given): Given {
+    return this.collected(given, (options) => readOptions(format, options));
   }
 
   /**
@@ -173,11 +200,16 @@ export class DataFrameReader {
     paths: Paths,
     options?: PathOptions & { readonly schema?: string | undefined; readonly mergeSchema?: boolean | undefined },
   ): DataFrame<T>;
-  parquet(paths: Paths, options?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
+  parquet(paths: Paths, given?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
+    const options = this.#options("parquet", given);
     // Most scripts pass no options, and then need not load the formats.
     if (options === undefined) return this.#read(PARQUET, paths, {});
     if (typeof options?.schema === "string") {
-      const { node } = this.parquet(paths, { ...options, schema: undefined, mergeSchema: true });
+      const { node } = new DataFrameReader(this.#session).parquet(paths, {
+        ...options,
+        schema: undefined,
+        mergeSchema: true,
+      });
       const fields = parseSchema(options.schema, "read.parquet");
       const columns = fields.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
       if (options.pathColumn !== undefined) columns.push({ name: options.pathColumn, type: scalarType("VARCHAR") });
@@ -186,7 +218,7 @@ export class DataFrameReader {
     }
     checkFormatOptions("read", "parquet", options, "read.parquet", {
       without: WITHOUT,
-      own: { mergeSchema: BOOLEAN },
+      own: { mergeSchema: BOOLEAN, ...LISTING_RULES },
     });
     const { mergeSchema = false, ...others } = options;
     if (mergeSchema && options.schema !== undefined) {
@@ -205,7 +237,8 @@ export class DataFrameReader {
   json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, with the types that JSON states, or those of a schema in Spark's DDL. The type argument is not checked. */
   json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: string | undefined }): DataFrame<T>;
-  json(paths: Paths, options?: JsonOptions & SchemaOptions): DataFrame<unknown> {
+  json(paths: Paths, given?: JsonOptions & SchemaOptions): DataFrame<unknown> {
+    const options = this.#options("json", given);
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
     return this.#read(jsonFormat(options?.multiLine, skipOption(options)), paths, options ?? {});
   }
@@ -228,7 +261,8 @@ export class DataFrameReader {
    * names. The type argument is not checked.
    */
   csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: string | undefined }): DataFrame<T>;
-  csv(paths: Paths, options: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
+  csv(paths: Paths, given: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
+    const options = this.#options("csv", given);
     const method = "read.csv";
     const isZod = isZodSchema(options?.schema);
     const own = {
@@ -273,7 +307,8 @@ export class DataFrameReader {
    *
    * @example session.read.text("logs/").where((c) => c.value.contains("ERROR"))
    */
-  text(paths: Paths, options: Pick<PathOptions, "includeHidden"> & EncodingOptions = {}): DataFrame<{ value: string }> {
+  text(paths: Paths, given: Pick<PathOptions, "includeHidden"> & EncodingOptions = {}): DataFrame<{ value: string }> {
+    const options = this.#options("text", given);
     const method = "read.text";
     checkOptions(options, method, { includeHidden: BOOLEAN, encoding: undefined, invalidBytes: undefined });
     const { includeHidden, encoding, invalidBytes } = options;
@@ -294,7 +329,8 @@ export class DataFrameReader {
    * @see docs/guide/delta-lake.md
    */
   delta<T = Row>(path: string | URL, options?: DeltaLogOptions & { readonly schema?: undefined }): DataFrame<T>;
-  delta(path: string | URL, options: DeltaLogOptions & TableSchemaOptions = {}): DataFrame<unknown> {
+  delta(path: string | URL, given: DeltaLogOptions & TableSchemaOptions = {}): DataFrame<unknown> {
+    const options = this.#options("delta", given);
     const method = "read.delta";
     checkFormatOptions("read", "delta", options, method, { without: WITHOUT });
     const location = tablePath(path, method);
@@ -324,7 +360,8 @@ export class DataFrameReader {
    * @see docs/guide/iceberg.md
    */
   iceberg<T = Row>(table: string | URL, options?: IcebergOptions & { readonly schema?: undefined }): DataFrame<T>;
-  iceberg(table: string | URL, options: IcebergOptions & TableSchemaOptions = {}): DataFrame<unknown> {
+  iceberg(table: string | URL, given: IcebergOptions & TableSchemaOptions = {}): DataFrame<unknown> {
+    const options = this.#options("iceberg", given);
     const method = "read.iceberg";
     checkFormatOptions("read", "iceberg", options, method, { without: WITHOUT });
     const checked = checkedIcebergOptions(options, method);
@@ -417,13 +454,15 @@ export class DataFrameReader {
   /** Returns the schema of some files, and the function that opens them for an action. */
   #files(format: FileFormat, list: (string | URL)[], options: SchemaOptions) {
     const method = `read.${format.name}`;
-    const { pathColumn } = options;
+    const { pathGlobFilter, basePath, recursiveFileLookup, ...ofRecords } = options;
+    const { pathColumn, includeHidden } = options;
+    const listing = { includeHidden, pathGlobFilter, basePath, recursiveFileLookup };
     let schema = givenSchema(options.schema, method);
     if (pathColumn !== undefined && schema?.kind === "zod" && !schema.columns.some(({ name }) => name === pathColumn))
       schema = { ...schema, columns: [...schema.columns, { name: pathColumn, type: scalarType("VARCHAR") }] };
     let table: (action: Action) => Promise<Table>;
     if (schema?.kind === "zod") {
-      const source = { ...schema, format, paths: list, options: { ...options } as ReadCsvOptions<unknown> };
+      const source = { ...schema, format, paths: list, listing, options: ofRecords as ReadCsvOptions<unknown> };
       // Creating an RDD without files validates the options now, at the user's line.
       readRecordFiles(this.#session.context, format.name, [], method, source.options);
       table = (action) => recordTable(source, action);
@@ -440,7 +479,7 @@ export class DataFrameReader {
         list,
         schema?.types,
         pathColumn,
-        options.includeHidden,
+        listing,
       );
       table = (action) => source.table(action);
     }

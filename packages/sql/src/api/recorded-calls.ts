@@ -13,6 +13,7 @@ const UNRECORDED = new Set(["constructor", "derive", "combine", "group", "create
 const classes: Class[] = [];
 /** A callback is described by the columns that it has returned, because its text lacks the values that it captures. */
 const callbackToResult = new WeakMap<object, unknown>();
+let runningCallbacks = 0;
 
 /** Records each call of a method of these classes that returns a new instance of any of them. */
 export function recordMethods(...given: Class[]): void {
@@ -40,9 +41,18 @@ function recording(method: Method, name: string): Method {
 
 /** Calls a function of the columns that the user has passed to a method, and returns its result. */
 export function callBack(callback: CallableFunction, ...columns: object[]): unknown {
-  const result: unknown = callback(...columns);
-  callbackToResult.set(callback, result);
-  return result;
+  runningCallbacks++;
+  try {
+    const result: unknown = callback(...columns);
+    callbackToResult.set(callback, result);
+    return result;
+  } finally {
+    runningCallbacks--;
+  }
+}
+
+export function isInCallback(): boolean {
+  return runningCallbacks > 0;
 }
 
 /** Records that a call with these arguments has returned `result`, and returns that. It copies them, as they may change. */

@@ -45,7 +45,7 @@ export type WithColumns<T, New, _Values = T[keyof T]> = {
 };
 
 /** The row type without the columns `K`. Unlike `Omit`, it keeps the known columns of untyped rows. */
-export type Without<T, K> = { [P in keyof T as Exclude<P, K>]: T[P] };
+export type Without<T, K> = { [P in keyof T as string extends K ? P : Exclude<P, K>]: T[P] };
 
 type Trim<S extends string> = S extends ` ${infer Rest}` | `${infer Rest} ` ? Trim<Rest> : S;
 
@@ -108,13 +108,19 @@ type ElementName<S extends string, Head extends string = ""> = S extends `${infe
 
 type BaseOf<S extends string> = S extends `${string}]`
   ? (BaseOf<ElementName<S>> | null)[]
-  : S extends `${infer Kind}(${infer Body})`
-    ? Lowercase<Trim<Kind>> extends "struct"
-      ? StructOf<Body>
-      : Lowercase<Trim<Kind>> extends "map"
-        ? MapOf<Body>
-        : ScalarOf<Lowercase<S>>
-    : ScalarOf<Lowercase<S>>;
+  : S extends `${infer Kind}<${infer Body}>`
+    ? Lowercase<Kind> extends "array"
+      ? (BaseOf<Trim<Body>> | null)[]
+      : Lowercase<Kind> extends "map"
+        ? Map<Row[string], Row[string]>
+        : Row
+    : S extends `${infer Kind}(${infer Body})`
+      ? Lowercase<Trim<Kind>> extends "struct"
+        ? StructOf<Body>
+        : Lowercase<Trim<Kind>> extends "map"
+          ? MapOf<Body>
+          : ScalarOf<Lowercase<S>>
+      : ScalarOf<Lowercase<S>>;
 
 /** The JavaScript type of a value of a DuckDB type, without null. */
 export type ValueOf<S extends string> = string extends S

@@ -9,6 +9,7 @@ import type { QueryNode } from "../execution/query-builder.js";
 import type { FunctionDefinition } from "../execution/user-function.js";
 import type { Action, SessionSettings } from "../sources/table.js";
 import { invalidArgument } from "./arguments.js";
+import type { SqlSession } from "./session.js";
 import type { NamedTable, TableNames } from "./table-names.js";
 import { Views } from "./views.js";
 
@@ -33,6 +34,8 @@ export class SessionState {
   readonly context: VolleyContext;
   readonly settings: SessionSettings;
   readonly tables: TableNames;
+  /** The session sets it when it is created. */
+  declare owner: SqlSession;
   readonly views = new Views();
   /** By name in lower case. */
   readonly functions = new Map<string, FunctionDefinition>();

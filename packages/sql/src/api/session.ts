@@ -1,6 +1,6 @@
 import { type ActionOptions, RDD, type RowSchema, VolleyContext, VolleyError } from "volley";
 import { CallSite, checkOptions, withCallSite } from "volley/extend";
-import { copyOfValue, requireInteger, withArgumentCheck } from "volley/internal";
+import { copyOfValue, driverOnlyNames, requireInteger, withArgumentCheck } from "volley/internal";
 import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -92,8 +92,6 @@ export interface SqlOptions {
  * @see Spark's SparkSession
  */
 export class SqlSession {
-  /** Creates DataFrames from files. */
-  readonly read: DataFrameReader;
   /** The user-defined functions that SQL text can call. */
   readonly udf: {
     /** Names the result of `udf(...)`. It replaces a function of that name in the queries that are created afterwards. */
@@ -111,7 +109,8 @@ export class SqlSession {
 
   private constructor(state: SessionState) {
     this.#state = state;
-    this.read = new DataFrameReader(state);
+    state.owner = this;
+    driverOnlyNames.set(this, "the SqlSession");
     this.udf = {
       register(name, udf) {
         requireNames([name], "udf.register");
@@ -122,6 +121,16 @@ export class SqlSession {
     this.conf = new RuntimeConfig(state);
     withArgumentCheck(this.udf);
     sessionToState.set(this, state);
+  }
+
+  /** Creates DataFrames from files. Each use begins a new chain. */
+  get read(): DataFrameReader {
+    return new DataFrameReader(this.#state);
+  }
+
+  /** Stops the context, which all of its sessions share. */
+  stop(): Promise<void> {
+    return this.#state.context.stop();
   }
 
   /** @internal Returns the base class of the DataFrames of `volley/streaming`. */
@@ -220,7 +229,7 @@ export class SqlSession {
 
   /**
    * Runs one statement of Spark's SQL at once, with the values of its `:name` parameters: CREATE, DROP, USE, SET, INSERT, UPDATE,
-   * DELETE, MERGE, TRUNCATE, ALTER TABLE, OPTIMIZE or VACUUM. A change of a table is one commit, with the errors of `DeltaTable`.
+   * DELETE, MERGE, TRUNCATE, ALTER TABLE, OPTIMIZE, VACUUM, CACHE, UNCACHE or REFRESH. A change of a table is one commit, with the errors of `DeltaTable`.
    *
    * @throws SQL_UNSUPPORTED, before anything changes, with the name of any other statement or clause
    * @example await session.execute("create or replace temp view limits as select :least as least", { least: 10 })

@@ -9,10 +9,11 @@ import { callbackTable, type RowExpression, refuseQuotedColumns } from "../delta
 import { hasQualifier } from "../execution/named-tables.js";
 import { allTokens, is, tokenize } from "../spark/text/tokens.js";
 import { invalidArgument } from "./arguments.js";
-import { columnsOf } from "./base-data-frame.js";
-import { requireColumn } from "./column.js";
+import { Column, requireColumn } from "./column.js";
+import { columnsOf } from "./column-arguments.js";
 import { sparkColumn } from "./functions/general.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
+import { callBack } from "./recorded-calls.js";
 import type { SessionState } from "./session-state.js";
 import { fromSparkText, fromText, textNode } from "./text-query.js";
 import { trackColumns } from "./unused-columns.js";
@@ -54,8 +55,9 @@ export function expressionOf(
     const isQuery = result === "columns" && allTokens(tokenize([given])).some((token) => is(token, "select"));
     return isQuery && asQuery !== undefined ? { ...value, query: asQuery(given) } : value;
   }
+  if (given instanceof Column) return { expression: requireColumn(given, method).node };
   if (typeof given !== "function")
-    throw invalidArgument(method, "text in Spark's SQL, or a function of the columns", given);
+    throw invalidArgument(method, "text in Spark's SQL, a column, or a function of the columns", given);
   refuseIgnoredDefaults(given, method, "rows");
   const roles = VISIBLE[when];
   if (given.length > roles.length)
@@ -64,7 +66,7 @@ export function expressionOf(
       `a function given to ${method} receives only the ${roles.join(" and the ")}`,
     );
   const sides = roles.map((role) => columnsOf(callbackTable(role)));
-  const [{ node }, check] = trackColumns(method, result, () => requireColumn(given(...sides), method));
+  const [{ node }, check] = trackColumns(method, result, () => requireColumn(callBack(given, ...sides), method));
   return { expression: node, check };
 }
 

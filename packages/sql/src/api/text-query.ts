@@ -20,7 +20,7 @@ import { describeText, type SessionState } from "./session-state.js";
 import type { NamedTable } from "./table-names.js";
 
 const STATEMENT =
-  /^\s*(?:(create|drop|alter|use|set|insert|update|delete|merge|truncate|optimize|vacuum)\b|with\b.*\)\s*(insert|merge)\s+(?:into|overwrite|with)\b)/is;
+  /^\s*(?:(create|drop|alter|use|set|insert|update|delete|merge|truncate|optimize|vacuum|cache|uncache|refresh)\b|with\b.*\)\s*(insert|merge)\s+(?:into|overwrite|with)\b)/is;
 
 interface QueryText {
   readonly text: string;

@@ -21,10 +21,6 @@ export type UnusedCheck = (scope: Scope, builder: QueryBuilder) => Promise<void>
 /** The columns of the running callback that are not yet part of another column or of its result. */
 let unused: Map<Built, ColumnKind> | undefined;
 
-/** The number of generators, such as `explode`, and of window functions that the running callback has built. */
-let generators = 0;
-let windows = 0;
-
 const built = new WeakSet<object>();
 
 /** Whether a value is a column. */
@@ -34,10 +30,16 @@ export function isBuilt(value: unknown): boolean {
 
 export function markBuilt(column: Built, kind: ColumnKind): void {
   built.add(column);
-  if (kind === "generator") generators++;
-  if (kind === "window") windows++;
+  if (unused === undefined) checkOutsideCallbacks();
   // A lambda need not use its parameters.
-  if (kind !== "parameter") unused?.set(column, kind);
+  else if (kind !== "parameter") unused.set(column, kind);
+}
+
+let checkOutsideCallbacks = () => {};
+
+/** Sets the check of the columns that are built outside a callback, where one may be meant for a later query. */
+export function checkOtherColumns(check: () => void): void {
+  checkOutsideCallbacks = check;
 }
 
 export function markUsed(column: Built): void {
@@ -48,32 +50,17 @@ export function markUsed(column: Built): void {
  * Calls `evaluate`, which runs a callback and marks the columns of its result as used. A callback that is not a
  * condition may ignore the columns that it has only named.
  *
- * @throws INVALID_ARGUMENT if the result of a boolean operator is unused, or if a generator is next to another or to a window
+ * @throws INVALID_ARGUMENT if the result of a boolean operator is unused
  */
 export function trackColumns<T>(method: string, result: "condition" | "columns", evaluate: () => T): [T, UnusedCheck] {
   const outer = unused;
-  const outerGenerators = generators;
-  const outerWindows = windows;
   const own = new Map<Built, ColumnKind>();
   unused = own;
   let value: T;
   try {
     value = evaluate();
-    if (generators > outerGenerators + 1)
-      throw new VolleyError(
-        "INVALID_ARGUMENT",
-        `the function given to ${method} calls explode twice. For all combinations of the elements, use one withColumn for each list`,
-      );
-    // Spark computes the window after it has exploded the rows, and DuckDB before.
-    if (generators > outerGenerators && windows > outerWindows)
-      throw new VolleyError(
-        "INVALID_ARGUMENT",
-        `the function given to ${method} has both explode and a window function. Use one withColumn for each, in the order that you mean`,
-      );
   } finally {
     unused = outer;
-    generators = outerGenerators;
-    windows = outerWindows;
   }
   if ([...own.values()].includes("condition")) throw unusedCondition(method);
   const suspects = [...own].filter(([, kind]) => kind === "expression" || kind === "window" || result === "condition");
@@ -85,10 +72,12 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
   return [value, check];
 }
 
+export const NO_OPERATORS =
+  "JavaScript's &&, ||, ! and ?: do not work on columns: write a.and(b), a.or(b), a.not() and when(a, x).otherwise(y)";
+
 function unusedCondition(method: string): VolleyError {
   return new VolleyError(
     "INVALID_ARGUMENT",
-    `the function given to ${method} builds a condition and does not use it. JavaScript's &&, ||, ! and ?: do not work on ` +
-      "columns: write a.and(b), a.or(b), a.not() and when(a, x).otherwise(y)",
+    `the function given to ${method} builds a condition and does not use it. ${NO_OPERATORS}`,
   );
 }

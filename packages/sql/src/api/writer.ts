@@ -14,6 +14,9 @@ import { saveToDelta, withDynamicOverwrite } from "../delta/save.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import type { FileFormat } from "../task/outputs.js";
 import { invalidArgument, requireNames, tablePath } from "./arguments.js";
+import type { OneOrList } from "./column.js";
+import { namesOf } from "./column-arguments.js";
+import { OptionChain, saveOptions } from "./option-chain.js";
 import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 import { nameParts } from "./table-names.js";
@@ -56,14 +59,35 @@ const ROUTE = { without: ["schema"] };
  *
  * @example await orders.write.parquet("out/orders", { partitionBy: ["country"] })
  */
-export class DataFrameWriter<T> {
+export class DataFrameWriter<T> extends OptionChain {
   readonly #session: SessionState;
   readonly #node: QueryNode;
 
   /** @internal */
   constructor(session: SessionState, node: QueryNode) {
+    super();
     this.#session = session;
     this.#node = node;
+  }
+
+  /** Sets the option `mode`. Spark's "error" is "errorIfExists". */
+  mode(mode: string): this {
+    return this.option("mode", mode);
+  }
+
+  /** Sets the option `partitionBy`. */
+  partitionBy(...columns: OneOrList<ColumnName<T>>[]): this {
+    return this.option("partitionBy", namesOf(columns, "partitionBy"));
+  }
+
+  /**
+   * Writes the chain's format.
+   *
+   * @example await orders.write.format("delta").mode("append").partitionBy("country").save("out/orders")
+   */
+  async save(path?: string | URL, options: object = {}): Promise<SaveResult> {
+    const [format, chosen] = this.target("save", ["csv", "json", "parquet", "delta"], options);
+    return this[format](tablePath(path ?? (chosen as string), "save"));
   }
 
   /** Writes Parquet, by default with Snappy. A sum of integers is stored as BIGINT, and any other HUGEINT as `DECIMAL(38, 0)`. */
@@ -113,7 +137,8 @@ export class DataFrameWriter<T> {
    * @see docs/guide/warehouse.md
    * @experimental
    */
-  async insertInto(name: string, options: InsertIntoOptions = {}): Promise<DeltaCommit & SaveResult> {
+  async insertInto(name: string, given: InsertIntoOptions = {}): Promise<DeltaCommit & SaveResult> {
+    const options = this.collected(given, ({ mode, ...others }) => ({ overwrite: mode === "overwrite", ...others }));
     const method = "write.insertInto";
     checkOptions(options, method, {
       overwrite: [(value) => typeof value === "boolean", "true or false"],
@@ -129,7 +154,16 @@ export class DataFrameWriter<T> {
     );
   }
 
-  #saveDelta(name: string, table: string | URL, options: WriteDeltaOptions<T>): Promise<DeltaCommit & SaveResult> {
+  #saveDelta(name: string, table: string | URL, given: WriteDeltaOptions<T>): Promise<DeltaCommit & SaveResult> {
+    const options = this.collected(given, (collected, { format = "delta", path }) => {
+      if (name === "write.saveAsTable" && (format !== "delta" || path !== undefined))
+        throw invalidArgument(
+          name,
+          "the format delta, and its path from the session's warehouse or tables",
+          path ?? format,
+        );
+      return saveOptions("delta", collected);
+    });
     checkFormatOptions("save", "delta", options, name, ROUTE);
     const partitionBy = [options.partitionBy ?? []].flat() as unknown[];
     requireNames(partitionBy, name);
@@ -144,7 +178,8 @@ export class DataFrameWriter<T> {
     );
   }
 
-  async #write(format: FileFormat, directory: string | URL, options: WriteParquetOptions<T>): Promise<SaveResult> {
+  async #write(format: FileFormat, directory: string | URL, given: WriteParquetOptions<T>): Promise<SaveResult> {
+    const options = this.collected(given, (collected) => saveOptions(format, collected));
     const name = `write.${format}`;
     checkFormatOptions("save", format, options, name, ROUTE);
     const { signal, singleFile = false } = options;

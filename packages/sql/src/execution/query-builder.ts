@@ -13,6 +13,7 @@ import type { Bound, Expression } from "../expression/node.js";
 import { keyOf, memoryOf } from "../expression/session-memory.js";
 import { type Scope, visibleColumns, withIds } from "../frame/columns.js";
 import { type Frame, type FrameColumn, type NamedFrame, type ScanFrame, wholeFootprint } from "../frame/node.js";
+import { withOrigin } from "../frame/origins.js";
 import { namedScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
 import { mayVary } from "../frame/share.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
@@ -50,6 +51,8 @@ export interface QueryNode {
   readonly readsStorage?: boolean;
   /** Set if this is a cached copy of another DataFrame. A query that uses both reads the copy, unless it can be stale. */
   copyOf?: QueryNode;
+  /** Set once `df.col` has named one of its columns. See frame/origins.ts. */
+  qualifier?: string;
   build(builder: QueryBuilder): Promise<Frame>;
   /** Returns the number of rows, if it is known without a query. */
   readonly count?: ((action: Action) => Promise<number | undefined>) | undefined;
@@ -114,6 +117,7 @@ export class QueryBuilder {
       const stored = useCache ? await cached?.(this) : undefined;
       let frame = stored === undefined ? await node.build(this) : await this.storedFrame(stored);
       if (this.#reused.nodes.has(node)) frame = await this.#share(frame, this.#reused.plannedApart.has(node));
+      if (node.qualifier !== undefined) frame = withOrigin(frame, node.qualifier);
       this.#resolved.set(node, frame);
       node.names = visibleColumns(frame).map(({ name }) => name);
       return frame;

@@ -1,5 +1,6 @@
 /** Looks up the leaves of an expression: names become columns, values parameters, and the user's SQL is parsed. */
 
+import { VolleyError } from "volley";
 import { hasNanoseconds } from "volley/schema";
 import { NESTING_MAX, nestedTooDeeply } from "../base/limits.js";
 import type { Binder, Names } from "./binder.js";
@@ -9,6 +10,7 @@ import {
   type Bound,
   call,
   type Expression,
+  type NameNode,
   stringLiteral,
   type TemplateNode,
   template,
@@ -28,8 +30,9 @@ export async function bind(node: Expression, scope: Names, builder: Binder, dept
   };
   switch (node.kind) {
     case "name":
-      return scope.find(node.name, node.side);
+      return bindName(node, scope);
     case "value":
+      if (node.mayBeName && scope.has(node.value as string)) throw nameOrText(JSON.stringify(node.value));
       return bindValue(node, builder);
     case "column":
     case "literal":
@@ -79,6 +82,22 @@ function grouped(node: TemplateNode<Expression>, operands: readonly Bound[]): Bo
   if (operands.length === 1) return operands[0] as Bound;
   const half = Math.ceil(operands.length / 2);
   return { ...node, operands: [grouped(node, operands.slice(0, half)), grouped(node, operands.slice(half))] };
+}
+
+function bindName({ name, side, isOperand }: NameNode, scope: Names): Bound {
+  try {
+    return scope.find(name, side);
+  } catch (error) {
+    if (!isOperand || !VolleyError.is(error) || scope.has(name)) throw error;
+    throw new VolleyError(error.code, `${error.message}. For the text itself, write lit(${JSON.stringify(name)})`);
+  }
+}
+
+function nameOrText(quoted: string): VolleyError {
+  return new VolleyError(
+    "SQL_ANALYSIS",
+    `the string ${quoted} could be text or the column of that name. Write lit(${quoted}) for the text, or col(${quoted}) for the column`,
+  );
 }
 
 function bindValue({ value, source }: ValueNode, builder: Binder): Bound {

@@ -39,6 +39,8 @@ export interface NameNode {
   readonly name: string;
   /** The input of a join or a merge in which to look. By default, it may be in any. */
   readonly side?: string | undefined;
+  /** Set if it was a string among the operands of a function, which the user may have meant as text. */
+  readonly isOperand?: boolean;
 }
 
 /** A column of an input, or the variable of a lambda. */
@@ -56,6 +58,8 @@ export interface ValueNode {
   readonly value: unknown;
   /** In the user's SQL, a value is checked for uses without an effect. With `lit`, a Date is an instant. */
   readonly source?: "text" | "lit";
+  /** Set for a string in a callback, in a place where PySpark would take it as a name. */
+  readonly mayBeName?: boolean;
 }
 
 export interface ParameterNode {

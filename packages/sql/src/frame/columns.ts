@@ -5,6 +5,7 @@ import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import type { Names } from "../expression/binder.js";
 import { type Bound, type ColumnNode, call, stringLiteral } from "../expression/node.js";
 import type { Frame, FrameColumn, Item } from "./node.js";
+import { withoutOrigin } from "./origins.js";
 
 type Columns = readonly FrameColumn[];
 
@@ -20,11 +21,16 @@ function qualifiedName({ name, qualifier }: FrameColumn): string {
   return qualifier === undefined ? name : `${qualifier}.${name}`;
 }
 
+/** Returns the words that can stand before a column's name. */
+export function qualifiersOf({ qualifier, origins = [] }: Omit<FrameColumn, "id">): readonly string[] {
+  return qualifier === undefined ? origins : [qualifier, ...origins];
+}
+
 /** Returns all columns that a name can mean. A column whose own name has a dot wins over a qualifier. */
 export function matchingColumns<Column extends FrameColumn>(columns: readonly Column[], name: string): Column[] {
   const plain = columns.filter((column) => !column.isHidden && sameName(column.name, name));
   if (plain.length > 0 || !name.includes(".")) return plain;
-  return columns.filter((column) => column.qualifier !== undefined && sameName(qualifiedName(column), name));
+  return columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.${column.name}`, name)));
 }
 
 /** @throws SQL_ANALYSIS unless the name means exactly one column */
@@ -33,7 +39,7 @@ export function findColumn<Column extends FrameColumn>(columns: readonly Column[
   const [column, another] = found;
   if (column === undefined) throw missingColumn(columns, name);
   if (another !== undefined)
-    throw new VolleyError("SQL_ANALYSIS", `the name "${name}" is ambiguous. ${howToChoose(found)}`);
+    throw new VolleyError("SQL_ANALYSIS", `the name "${withoutOrigin(name)}" is ambiguous. ${howToChoose(found)}`);
   return column;
 }
 
@@ -66,6 +72,12 @@ export function fieldNode(struct: Bound, fields: readonly string[]): Bound {
 
 export function missingColumn(columns: Columns, name: string): VolleyError {
   const names = columns.map(qualifiedName);
+  const own = withoutOrigin(name);
+  if (own !== name)
+    return new VolleyError(
+      "SQL_ANALYSIS",
+      `df.col("${own}") is not among the columns ${names.map(quoteName).join(", ")}. It names a column of that DataFrame that no step has changed. For any column of that name, write col("${own}")`,
+    );
   const struct = columns.find((column) => name.toLowerCase().startsWith(`${column.name.toLowerCase()}.`));
   const hint = struct
     ? `. This method takes no field of a struct. Make it a column first, with withColumn or unnest("${struct.name}")`
@@ -94,17 +106,18 @@ export function requireDistinctNames(columns: Columns): void {
 }
 
 /** Gives each column its id. Columns that share a name all get generated ones, so that SQL text cannot silently read one of them. */
-export function withIds(items: readonly Omit<FrameColumn, "id">[]): FrameColumn[] {
+export function withIds(items: readonly (Omit<Item, "value"> & Partial<Item>)[]): FrameColumn[] {
   const nameToCount = new Map<string, number>();
   for (const { name, isHidden } of items) {
     if (!isHidden) nameToCount.set(name.toLowerCase(), (nameToCount.get(name.toLowerCase()) ?? 0) + 1);
   }
-  return items.map(({ name, qualifier, isHidden, isPlaced, declared }, index) => {
+  return items.map(({ name, value, qualifier, origins, isHidden, isPlaced, declared }, index) => {
     const isUnique = !isHidden && nameToCount.get(name.toLowerCase()) === 1;
     return {
       name,
       id: isUnique ? name : `${GENERATED_PREFIX}column${index}_`,
       qualifier,
+      origins: value === undefined || value.kind === "column" ? origins : undefined,
       isHidden,
       isPlaced,
       declared,
@@ -138,9 +151,7 @@ export function columnsNamed(frame: Frame, names: readonly string[]): FrameColum
 /** Returns the columns of `*` or `s.*`, and none for any other name. */
 export function starColumns(frame: Frame, written: string): FrameColumn[] {
   if (written === "*") return visibleColumns(frame);
-  const columns = frame.columns.filter(
-    ({ qualifier }) => qualifier !== undefined && sameName(`${qualifier}.*`, written),
-  );
+  const columns = frame.columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.*`, written)));
   return columns.map((column) => ({ ...column, isHidden: false }));
 }
 
@@ -161,6 +172,7 @@ export function scopeOf(frame: Frame, right?: Frame): Scope {
   const columns = inputs.flatMap(({ frame, side }) => frame.columns.map((column) => ({ ...column, side })));
   return {
     inputs,
+    has: (name) => matchingColumns(columns, name).length > 0,
     find(name, side) {
       const own = side === undefined ? columns : columns.filter((each) => each.side === side);
       const { column, fields } = findFieldPath(own, name);

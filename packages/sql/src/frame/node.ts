@@ -15,6 +15,8 @@ export interface FrameColumn {
   readonly id: string;
   /** The name that `alias` has given to its DataFrame. */
   readonly qualifier?: string | undefined;
+  /** The qualifiers that `df.col` writes, of the DataFrames through which it has passed unchanged. See origins.ts. */
+  readonly origins?: readonly string[] | undefined;
   /** Set for one side's key after a join on named keys. Only its qualified name finds it, and results leave it out. */
   readonly isHidden?: boolean | undefined;
   /** Set if the user has written its position, in `select`, `toDF` or SQL. The keys of objects have no such order. */

@@ -177,6 +177,8 @@ type ScanOrigin =
       readonly plan: LogicalPlan;
       readonly count: number;
       readonly keys: readonly number[];
+      /** Whether neighboring partitions are joined, which keeps the order of the rows. */
+      readonly coalesces?: boolean;
     };
 
 export function taskCount({ fragments }: { readonly fragments: readonly Fragment[] }): number {

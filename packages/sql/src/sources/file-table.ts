@@ -12,6 +12,7 @@ import type { FileScanSpec, SelectedColumn, Split, SplitPart } from "../task/fil
 import { NARROW_COLUMNS_MAX } from "../task/wide-text.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { FileDescription, FileFormat } from "./file-format.js";
+import { chosenFiles, type ListingOptions } from "./listing-options.js";
 import { checkPartitionColumn, inferPartitionColumn, partitionKeys, prunePartitions } from "./partition-columns.js";
 import { enlargedSplitBytes, MIN_SPLIT_BYTES, splitBytes, totalBytes } from "./split-size.js";
 import { type Action, bytesOfColumns, emptyQuery, type Table, type TableScan } from "./table.js";
@@ -51,7 +52,7 @@ export class FileSource {
   readonly #paths: readonly (string | URL)[];
   readonly #schema: ReadonlyMap<string, string> | undefined;
   readonly #pathColumn: string | undefined;
-  readonly #includeHidden: boolean | undefined;
+  readonly #options: ListingOptions;
   #listing: Listing | undefined;
 
   constructor(
@@ -59,9 +60,9 @@ export class FileSource {
     paths: readonly (string | URL)[],
     schema?: ReadonlyMap<string, string>,
     pathColumn?: string,
-    includeHidden?: boolean,
+    options: ListingOptions = {},
   ) {
-    this.#includeHidden = includeHidden;
+    this.#options = options;
     this.#format = format;
     this.#paths = paths;
     this.#schema = schema;
@@ -70,7 +71,7 @@ export class FileSource {
 
   /** Every action lists the files again, so it sees the files that exist when it starts. */
   async table(action: Action): Promise<Table> {
-    const { files: listed, input } = await listFiles(this.#format, this.#paths, action, this.#includeHidden);
+    const { files: listed, input } = await listFiles(this.#format, this.#paths, action, this.#options);
     const files = listed.map((file) => withPathColumn(file, this.#pathColumn));
     const fingerprint = JSON.stringify(files);
     const isCurrent = this.#listing?.fingerprint === fingerprint && files.every(({ version }) => version !== undefined);
@@ -328,12 +329,16 @@ export async function listFiles(
   format: FileFormat,
   paths: readonly (string | URL)[],
   { context, batch }: Action,
-  includeHidden?: boolean,
+  options: ListingOptions,
 ) {
+  const { includeHidden } = options;
   const isParquet = format.name === "parquet";
   const listed =
     batch?.files ??
-    (await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet, includeHidden }));
+    chosenFiles(
+      await fileSystem(context).listFiles(paths, { subdirectories: "all", raw: isParquet, includeHidden }),
+      options,
+    );
   const files = isParquet
     ? listed
     : listed.flatMap((file) => (file.size > 0 ? [{ ...file, encoding: format.encoding }] : []));

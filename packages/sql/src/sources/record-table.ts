@@ -20,6 +20,7 @@ import type { ZodColumns } from "../types/zod-columns.js";
 import { checkedSplits } from "./checked-splits.js";
 import type { FileFormat } from "./file-format.js";
 import { listFiles, scanSource, splitInput } from "./file-table.js";
+import type { ListingOptions } from "./listing-options.js";
 import { partitionKeys, prunePartitions } from "./partition-columns.js";
 import { splitBytes, totalBytes } from "./split-size.js";
 import { type Action, emptyQuery, type Table, type TableScan, vectorsInput } from "./table.js";
@@ -28,6 +29,7 @@ import { sampleCallOf } from "./text-samples.js";
 export interface RecordSource extends ZodColumns {
   readonly format: FileFormat;
   readonly paths: readonly (string | URL)[];
+  readonly listing: ListingOptions;
   /** The options of the RDD reader, which include the schema. */
   readonly options: ReadCsvOptions<unknown>;
 }
@@ -38,7 +40,7 @@ const PLACEHOLDER: TableColumn = { name: "", type: scalarType("BOOLEAN") };
 
 export async function recordTable(source: RecordSource, action: Action): Promise<Table> {
   const { format, paths, columns } = source;
-  const { files, input } = await listFiles(format, paths, action, source.options.includeHidden);
+  const { files, input } = await listFiles(format, paths, action, source.listing);
   if (files[0] !== undefined && !action.isDryRun) await format.warnOfSample?.(files[0], columns, action);
   return {
     columns,

@@ -1,6 +1,9 @@
 /** Spark's casts, in its ANSI mode. DuckDB's own round numbers, drop offsets and accept more text. */
 
+import { VolleyError } from "volley";
 import { castTo } from "../analysis/schema.js";
+import { quoteName } from "../base/sql-text.js";
+import { tableSqlType } from "../types/delta-types.js";
 import {
   childType,
   isFloat,
@@ -14,18 +17,12 @@ import {
 import { asDouble, exact, isDecimal } from "./conversions.js";
 import { instantAt, localTimeAt, parseInstant } from "./instants.js";
 import { DOUBLE_DIGITS, doubleAsDecimal } from "./numbers.js";
-import type { Operand } from "./operand.js";
+import { Operand } from "./operand.js";
 import { fromText, type OnError, parseFractional, parseInteger, withFractionAdvice } from "./parse-text.js";
-import { choose, eachItem, once } from "./templates.js";
+import { choose, eachItem, once, sortedMap } from "./templates.js";
+import { sparkType } from "./text/parse-columns.js";
 import { castText, scalarText } from "./value-text.js";
 
-const TYPE_NAMES: Readonly<Record<string, string>> = {
-  byte: "tinyint",
-  dec: "decimal(10, 0)",
-  decimal: "decimal(10, 0)",
-  numeric: "decimal(10, 0)",
-  timestamp_ntz: "timestamp",
-};
 const INTEGER = /^(u?(tiny|small|big|huge)?int(eger|\d+)?|short|long|signed)$/;
 const FRACTIONAL = /^(double( precision)?|real|float[48]?|(dec|decimal|numeric) ?\(.*\))$/;
 
@@ -47,7 +44,10 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
     .toLowerCase()
     .replace(/\s+not\s+null\s*$/, "")
     .trim();
-  const type = Object.hasOwn(TYPE_NAMES, name) ? (TYPE_NAMES[name] as string) : name;
+  const parsed = sparkType(written);
+  const target = parsed && tableSqlType(parsed);
+  if (target !== undefined && target.children.length > 0) return castToNested(x, target, onError);
+  const type = target === undefined || INTEGER.test(name) ? name : target.sql.toLowerCase();
   if (/^timestamp(tz|_ltz)?$/.test(name)) return asInstant(x, onError);
   if (name === "date") return asDate(x, onError);
   if (/^(string|text|varchar( ?\(\d+\))?)$/.test(name)) return castToString(x, onError);
@@ -62,6 +62,32 @@ export function sparkCast(x: Operand, written: string, onError: OnError): string
 
 function plainCast(sql: string, type: string, onError: OnError): string {
   return `${onError === "null" ? "TRY_" : ""}${castTo(sql, type)}`;
+}
+
+/** Casts each part as a value of its own. As in Spark, the fields of a struct go by position. */
+function castToNested(x: Operand, target: SqlType, onError: OnError): string {
+  const part = (sql: string, index: number): string => {
+    const value = new Operand(sql, childType(x.type, index));
+    const type = childType(target, index);
+    return type.children.length > 0 ? castToNested(value, type, onError) : sparkCast(value, sparkName(type), onError);
+  };
+  if (x.type.id === "SQLNULL" || x.type.id === "UNKNOWN")
+    return `CASE WHEN ${x} IS NOT NULL THEN CAST(error('the type of a value to cast is not known') AS ${target.sql}) END`;
+  if (x.type.id !== target.id || x.type.children.length !== target.children.length)
+    throw new VolleyError(
+      "SQL_ANALYSIS",
+      `a ${x.type.sql} cannot be cast to ${target.sql}. To parse text, use fromJson`,
+    );
+  if (target.id === "LIST") return `CAST(${eachItem(x, (item) => part(item, 0))} AS ${target.sql})`;
+  const converted = once([x], (value) => {
+    const side = (name: string, index: number) => eachItem(`${name}(${value})`, (item) => part(item, index));
+    if (target.id === "MAP") return sortedMap(side("map_keys", 0), side("map_values", 1));
+    const fields = target.children.map(
+      ({ name }, index) => `${quoteName(name)} := ${part(`struct_extract_at(${value}, ${index + 1})`, index)}`,
+    );
+    return `CASE WHEN ${value} IS NOT NULL THEN struct_pack(${fields.join(", ")}) END`;
+  });
+  return `CAST(${converted} AS ${target.sql})`;
 }
 
 function castToString(x: Operand, onError: OnError): string {

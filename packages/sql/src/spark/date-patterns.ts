@@ -68,6 +68,15 @@ export function printingSteps(pattern: string): string[] {
   return [printingFormat(pattern), ...offsets];
 }
 
+/**
+ * Returns the format with which a reader of files parses a pattern.
+ *
+ * @throws INVALID_ARGUMENT
+ */
+export function strptimeFormat(pattern: string): string {
+  return printingFormat(pattern).replace(new RegExp(`${OFFSET_MARK}\\w+${OFFSET_MARK}`, "g"), "%z");
+}
+
 function printingFormat(pattern: string): string {
   const formats = partsOf(pattern).map((part) => {
     if ("text" in part) return part.text;

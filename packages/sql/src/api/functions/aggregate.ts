@@ -2,12 +2,15 @@
 
 import { checkOptions } from "volley/extend";
 import { requireFractions } from "../arguments.js";
-import { type Column, type Condition, declaredByAny, type Missing, requireColumn, sparkFunction } from "../column.js";
+import type { ColumnOrName } from "../column.js";
+import { type Column, type Condition, type Missing, sparkFunction, toColumn } from "../column.js";
+import type { Row } from "../row-types.js";
 import { flag, listOf, ofValues, required } from "./general.js";
 
 /** Counts the values of a column that are not null. Without a column, or with `"*"`, it counts the rows. */
-export function count(column?: Column<unknown> | "*"): Column<number> {
-  return sparkFunction("count", column === "*" ? [] : [column]);
+export function count(column?: ColumnOrName): Column<number> {
+  const node = column === undefined ? undefined : toColumn(column, "count").node;
+  return sparkFunction("count", node?.kind === "name" && node.name === "*" ? [] : [column]);
 }
 
 /**
@@ -15,35 +18,35 @@ export function count(column?: Column<unknown> | "*"): Column<number> {
  *
  * @example countDistinct(c.country, c.city)
  */
-export function countDistinct(...columns: [Column<unknown>, ...Column<unknown>[]]): Column<number> {
+export function countDistinct(...columns: [ColumnOrName, ...ColumnOrName[]]): Column<number> {
   return sparkFunction(
     "count_distinct",
-    columns.map((column) => requireColumn(column, "countDistinct")),
+    columns.map((column) => toColumn(column, "countDistinct")),
   );
 }
 
 /** Returns the sum, or null if there are no values. A sum of integers has 128 bits, and is saved as a BIGINT. */
-export function sum(column: Column<number | bigint | Missing>): Column<number | null> {
+export function sum(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("sum", [column]);
 }
 
 /** Returns the arithmetic mean, or null if there are no values. That of decimals is a decimal with four more places. */
-export function avg(column: Column<number | bigint | Missing>): Column<number | null> {
+export function avg(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("avg", [column]);
 }
 
 /** Returns the smallest value, or null if there are none. */
-export function min<T>(column: Column<T>): Column<T | null> {
-  return ofValues("min", [requireColumn(column, "min")]);
+export function min<T = Row[string]>(column: ColumnOrName<T>): Column<T | null> {
+  return ofValues("min", [column]);
 }
 
 /** Returns the largest value, or null if there are none. */
-export function max<T>(column: Column<T>): Column<T | null> {
-  return ofValues("max", [requireColumn(column, "max")]);
+export function max<T = Row[string]>(column: ColumnOrName<T>): Column<T | null> {
+  return ofValues("max", [column]);
 }
 
 /** Returns the exact median. For an even number of numbers, it is the mean of the middle two. */
-export function median(column: Column<number | bigint | Missing>): Column<number | null> {
+export function median(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("median", [column]);
 }
 
@@ -54,17 +57,21 @@ export function median(column: Column<number | bigint | Missing>): Column<number
  * @example percentileApprox(c.total, 0.95)
  */
 export function percentileApprox<T extends number | bigint | Date | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   fraction: number,
   accuracy?: number,
 ): Column<T | null>;
 /** Returns a value for each of the fractions. */
 export function percentileApprox<T extends number | bigint | Date | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   fractions: readonly number[],
   accuracy?: number,
 ): Column<NonNullable<T>[] | null>;
-export function percentileApprox(column: Column, fractions: number | readonly number[], accuracy?: number): Column {
+export function percentileApprox(
+  column: ColumnOrName,
+  fractions: number | readonly number[],
+  accuracy?: number,
+): Column {
   return sparkFunction("percentile_approx", [column, requireFractions(fractions, "percentileApprox"), accuracy]);
 }
 
@@ -73,12 +80,12 @@ export function percentileApprox(column: Column, fractions: number | readonly nu
  *
  * @example listagg(c.product, ", ")
  */
-export function listagg(column: Column<unknown>, separator?: string): Column<string | null> {
-  return sparkFunction("listagg", [requireColumn(column, "listagg"), separator]);
+export function listagg(column: ColumnOrName, separator?: string): Column<string | null> {
+  return sparkFunction("listagg", [column, separator]);
 }
 
 /** Returns the sample standard deviation, or null for fewer than two values. */
-export function stddev(column: Column<number | bigint | Missing>): Column<number | null> {
+export function stddev(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("stddev", [column]);
 }
 
@@ -87,7 +94,7 @@ export function stddev(column: Column<number | bigint | Missing>): Column<number
  *
  * @example collectList(c.product)
  */
-export function collectList<T>(column: Column<T>): Column<NonNullable<T>[]> {
+export function collectList<T = Row[string]>(column: ColumnOrName<T>): Column<NonNullable<T>[]> {
   return ofValues("collect_list", [column], (type) => listOf(required(type)));
 }
 
@@ -96,7 +103,7 @@ export function collectList<T>(column: Column<T>): Column<NonNullable<T>[]> {
  *
  * @example sortArray(collectSet(c.product))
  */
-export function collectSet<T>(column: Column<T>): Column<NonNullable<T>[]> {
+export function collectSet<T = Row[string]>(column: ColumnOrName<T>): Column<NonNullable<T>[]> {
   return ofValues("collect_set", [column], (type) => listOf(required(type)));
 }
 
@@ -105,15 +112,12 @@ export function collectSet<T>(column: Column<T>): Column<NonNullable<T>[]> {
  *
  * @example first(c.price, { ignoreNulls: true }).over(Window.partitionBy(c.product).orderBy(c.day))
  */
-export function first<T>(
-  column: Column<T>,
+export function first<T = Row[string]>(
+  column: ColumnOrName<T>,
   options: { readonly ignoreNulls?: boolean | undefined } = {},
 ): Column<T | null> {
   checkOptions(options, "first", ["ignoreNulls"]);
-  return ofValues("first", [
-    requireColumn(column, "first"),
-    flag(options.ignoreNulls ?? false, "first", "ignoreNulls"),
-  ]);
+  return ofValues("first", [column, flag(options.ignoreNulls ?? false, "first", "ignoreNulls")]);
 }
 
 /**
@@ -121,7 +125,7 @@ export function first<T>(
  *
  * @example mean(c.total)
  */
-export function mean(column: Column<number | bigint | Missing>): Column<number | null> {
+export function mean(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("mean", [column]);
 }
 
@@ -130,7 +134,7 @@ export function mean(column: Column<number | bigint | Missing>): Column<number |
  *
  * @example product(c.total)
  */
-export function product(column: Column<number | bigint | Missing>): Column<number | null> {
+export function product(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("product", [column]);
 }
 
@@ -139,7 +143,7 @@ export function product(column: Column<number | bigint | Missing>): Column<numbe
  *
  * @example sumDistinct(c.total)
  */
-export function sumDistinct(column: Column<number | bigint | Missing>): Column<number | null> {
+export function sumDistinct(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("sum_distinct", [column]);
 }
 
@@ -148,7 +152,7 @@ export function sumDistinct(column: Column<number | bigint | Missing>): Column<n
  *
  * @example variance(c.total)
  */
-export function variance(column: Column<number | bigint | Missing>): Column<number | null> {
+export function variance(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("variance", [column]);
 }
 
@@ -157,7 +161,7 @@ export function variance(column: Column<number | bigint | Missing>): Column<numb
  *
  * @example varSamp(c.total)
  */
-export function varSamp(column: Column<number | bigint | Missing>): Column<number | null> {
+export function varSamp(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("var_samp", [column]);
 }
 
@@ -166,7 +170,7 @@ export function varSamp(column: Column<number | bigint | Missing>): Column<numbe
  *
  * @example varPop(c.total)
  */
-export function varPop(column: Column<number | bigint | Missing>): Column<number | null> {
+export function varPop(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("var_pop", [column]);
 }
 
@@ -175,7 +179,7 @@ export function varPop(column: Column<number | bigint | Missing>): Column<number
  *
  * @example stddevSamp(c.total)
  */
-export function stddevSamp(column: Column<number | bigint | Missing>): Column<number | null> {
+export function stddevSamp(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("stddev_samp", [column]);
 }
 
@@ -184,7 +188,7 @@ export function stddevSamp(column: Column<number | bigint | Missing>): Column<nu
  *
  * @example stddevPop(c.total)
  */
-export function stddevPop(column: Column<number | bigint | Missing>): Column<number | null> {
+export function stddevPop(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("stddev_pop", [column]);
 }
 
@@ -193,7 +197,7 @@ export function stddevPop(column: Column<number | bigint | Missing>): Column<num
  *
  * @example skewness(c.total)
  */
-export function skewness(column: Column<number | bigint | Missing>): Column<number | null> {
+export function skewness(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("skewness", [column]);
 }
 
@@ -202,7 +206,7 @@ export function skewness(column: Column<number | bigint | Missing>): Column<numb
  *
  * @example kurtosis(c.total)
  */
-export function kurtosis(column: Column<number | bigint | Missing>): Column<number | null> {
+export function kurtosis(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("kurtosis", [column]);
 }
 
@@ -212,8 +216,8 @@ export function kurtosis(column: Column<number | bigint | Missing>): Column<numb
  * @example corr(c.price, c.total)
  */
 export function corr(
-  x: Column<number | bigint | Missing>,
-  y: Column<number | bigint | Missing>,
+  x: ColumnOrName<number | bigint | Missing>,
+  y: ColumnOrName<number | bigint | Missing>,
 ): Column<number | null> {
   return sparkFunction("corr", [x, y]);
 }
@@ -224,8 +228,8 @@ export function corr(
  * @example covarPop(c.price, c.total)
  */
 export function covarPop(
-  x: Column<number | bigint | Missing>,
-  y: Column<number | bigint | Missing>,
+  x: ColumnOrName<number | bigint | Missing>,
+  y: ColumnOrName<number | bigint | Missing>,
 ): Column<number | null> {
   return sparkFunction("covar_pop", [x, y]);
 }
@@ -236,8 +240,8 @@ export function covarPop(
  * @example covarSamp(c.price, c.total)
  */
 export function covarSamp(
-  x: Column<number | bigint | Missing>,
-  y: Column<number | bigint | Missing>,
+  x: ColumnOrName<number | bigint | Missing>,
+  y: ColumnOrName<number | bigint | Missing>,
 ): Column<number | null> {
   return sparkFunction("covar_samp", [x, y]);
 }
@@ -247,12 +251,12 @@ export function covarSamp(
  *
  * @example last(c.price, { ignoreNulls: true }).over(Window.partitionBy(c.product).orderBy(c.day))
  */
-export function last<T>(
-  column: Column<T>,
+export function last<T = Row[string]>(
+  column: ColumnOrName<T>,
   options: { readonly ignoreNulls?: boolean | undefined } = {},
 ): Column<T | null> {
   checkOptions(options, "last", ["ignoreNulls"]);
-  return ofValues("last", [requireColumn(column, "last"), flag(options.ignoreNulls ?? false, "last", "ignoreNulls")]);
+  return ofValues("last", [column, flag(options.ignoreNulls ?? false, "last", "ignoreNulls")]);
 }
 
 /**
@@ -260,8 +264,9 @@ export function last<T>(
  *
  * @example maxBy(c.product, c.total)
  */
-export function maxBy<T>(column: Column<T>, key: Column<unknown>): Column<T | null> {
-  return sparkFunction("max_by", [column, key], { declared: declaredByAny([column]) });
+export function maxBy<T = Row[string]>(column: ColumnOrName<T>, key: ColumnOrName): Column<T | null> {
+  const values = toColumn(column, "maxBy");
+  return sparkFunction("max_by", [values, toColumn(key, "maxBy")], { declared: values.declared });
 }
 
 /**
@@ -269,8 +274,9 @@ export function maxBy<T>(column: Column<T>, key: Column<unknown>): Column<T | nu
  *
  * @example minBy(c.product, c.total)
  */
-export function minBy<T>(column: Column<T>, key: Column<unknown>): Column<T | null> {
-  return sparkFunction("min_by", [column, key], { declared: declaredByAny([column]) });
+export function minBy<T = Row[string]>(column: ColumnOrName<T>, key: ColumnOrName): Column<T | null> {
+  const values = toColumn(column, "minBy");
+  return sparkFunction("min_by", [values, toColumn(key, "minBy")], { declared: values.declared });
 }
 
 /**
@@ -279,7 +285,7 @@ export function minBy<T>(column: Column<T>, key: Column<unknown>): Column<T | nu
  *
  * @example approxCountDistinct(c.country)
  */
-export function approxCountDistinct(column: Column<unknown>, rsd?: number): Column<number> {
+export function approxCountDistinct(column: ColumnOrName, rsd?: number): Column<number> {
   return sparkFunction("approx_count_distinct", [column, rsd]);
 }
 
@@ -288,7 +294,7 @@ export function approxCountDistinct(column: Column<unknown>, rsd?: number): Colu
  *
  * @example countIf(c.total.gt(100))
  */
-export function countIf(test: Condition): Column<number> {
+export function countIf(test: Condition | string): Column<number> {
   return sparkFunction("count_if", [test]);
 }
 
@@ -297,7 +303,7 @@ export function countIf(test: Condition): Column<number> {
  *
  * @example orders.rollup("country").agg((c) => ({ isTotal: grouping(c.country), n: count() }))
  */
-export function grouping(key: Column<unknown>): Column<number> {
+export function grouping(key: ColumnOrName): Column<number> {
   return sparkFunction("grouping", [key]);
 }
 
@@ -307,13 +313,13 @@ export function grouping(key: Column<unknown>): Column<number> {
  *
  * @example percentile(c.total, 0.95)
  */
-export function percentile(column: Column<number | bigint | Missing>, fraction: number): Column<number | null>;
+export function percentile(column: ColumnOrName<number | bigint | Missing>, fraction: number): Column<number | null>;
 /** Returns a value for each of the fractions. */
 export function percentile(
-  column: Column<number | bigint | Missing>,
+  column: ColumnOrName<number | bigint | Missing>,
   fractions: readonly number[],
 ): Column<number[] | null>;
-export function percentile(column: Column, fractions: number | readonly number[]): Column {
+export function percentile(column: ColumnOrName, fractions: number | readonly number[]): Column {
   return sparkFunction("percentile", [column, requireFractions(fractions, "percentile")]);
 }
 
@@ -322,15 +328,12 @@ export function percentile(column: Column, fractions: number | readonly number[]
  *
  * @example anyValue(c.name, { ignoreNulls: true })
  */
-export function anyValue<T>(
-  column: Column<T>,
+export function anyValue<T = Row[string]>(
+  column: ColumnOrName<T>,
   options: { readonly ignoreNulls?: boolean | undefined } = {},
 ): Column<T | null> {
   checkOptions(options, "anyValue", ["ignoreNulls"]);
-  return ofValues("any_value", [
-    requireColumn(column, "anyValue"),
-    flag(options.ignoreNulls ?? false, "anyValue", "ignoreNulls"),
-  ]);
+  return ofValues("any_value", [column, flag(options.ignoreNulls ?? false, "anyValue", "ignoreNulls")]);
 }
 
 /**
@@ -339,6 +342,29 @@ export function anyValue<T>(
  *
  * @example mode(c.name)
  */
-export function mode<T>(column: Column<T>): Column<T | null> {
-  return ofValues("mode", [requireColumn(column, "mode")]);
+export function mode<T = Row[string]>(column: ColumnOrName<T>): Column<T | null> {
+  return ofValues("mode", [column]);
+}
+
+/** The same as `collectList`. */
+export function arrayAgg<T = Row[string]>(column: ColumnOrName<T>): Column<NonNullable<T>[]> {
+  return collectList(column);
+}
+
+/**
+ * Whether all values that are not null are true. Without values, it is null.
+ *
+ * @example boolAnd(c.total.gt(0))
+ */
+export function boolAnd(test: Condition | string): Column<boolean | null> {
+  return sparkFunction("bool_and", [test]);
+}
+
+/**
+ * Whether some value is true. Without values, it is null.
+ *
+ * @example boolOr(c.total.gt(100))
+ */
+export function boolOr(test: Condition | string): Column<boolean | null> {
+  return sparkFunction("bool_or", [test]);
 }

@@ -3,15 +3,16 @@
 import { parseDuration } from "volley/internal";
 import { call, literal } from "../../expression/node.js";
 import { invalidArgument } from "../arguments.js";
+import type { ColumnOrName } from "../column.js";
 import {
   Column,
   type Missing,
   type Numeric,
   type Result,
-  requireColumn,
   sparkFunction,
   type Textual,
   type TypeOf,
+  toColumn,
 } from "../column.js";
 import { flag } from "./general.js";
 
@@ -41,7 +42,7 @@ export type DateUnit =
  *
  * @example toDate(c.day, "dd/MM/yyyy")
  */
-export function toDate<T extends string | Date | Missing>(column: Column<T>, pattern?: string): Result<Date, T> {
+export function toDate<T extends string | Date | Missing>(column: ColumnOrName<T>, pattern?: string): Result<Date, T> {
   return sparkFunction("to_date", [column, pattern]);
 }
 
@@ -50,7 +51,7 @@ export function toDate<T extends string | Date | Missing>(column: Column<T>, pat
  *
  * @example tryToDate(c.day, "dd/MM/yyyy")
  */
-export function tryToDate(column: Column<string | Date | Missing>, pattern?: string): Column<Date | null> {
+export function tryToDate(column: ColumnOrName<string | Date | Missing>, pattern?: string): Column<Date | null> {
   return sparkFunction("try_to_date", [column, pattern]);
 }
 
@@ -61,7 +62,7 @@ export function tryToDate(column: Column<string | Date | Missing>, pattern?: str
  * @example toTimestamp(c.time, "dd/MMM/yyyy:HH:mm:ss Z")
  */
 export function toTimestamp<T extends string | number | bigint | Date | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   pattern?: string,
 ): Result<Date, T> {
   return sparkFunction("to_timestamp", [column, pattern]);
@@ -73,8 +74,8 @@ export function toTimestamp<T extends string | number | bigint | Date | Missing>
  * @example tryToTimestamp(c.time, "M/d/yyyy h:mm a")
  */
 export function tryToTimestamp(
-  column: Column<string | number | bigint | Date | Missing>,
-  pattern?: string,
+  column: ColumnOrName<string | number | bigint | Date | Missing>,
+  pattern?: string | Column<string>,
 ): Column<Date | null> {
   return sparkFunction("try_to_timestamp", [column, pattern]);
 }
@@ -87,7 +88,7 @@ export function tryToTimestamp(
  * @example unixTimestamp(c.end).minus(unixTimestamp(c.start))
  */
 export function unixTimestamp<T extends string | Date | Missing = Date>(
-  column?: Column<T>,
+  column?: ColumnOrName<T>,
   pattern?: string,
 ): Result<number, T> {
   return sparkFunction("unix_timestamp", [column, pattern]);
@@ -99,7 +100,7 @@ export function unixTimestamp<T extends string | Date | Missing = Date>(
  * @example fromUnixtime(c.millis.div(1000), "yyyy-MM-dd")
  */
 export function fromUnixtime<T extends number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   pattern?: string,
 ): Result<string, T> {
   return sparkFunction("from_unixtime", [column, pattern]);
@@ -112,7 +113,7 @@ export function fromUnixtime<T extends number | bigint | Missing>(
  *
  * @example dateFormat(c.day, "yyyy-MM")
  */
-export function dateFormat<T extends Date | Missing>(column: Column<T>, pattern: string): Result<string, T> {
+export function dateFormat<T extends Date | Missing>(column: ColumnOrName<T>, pattern: string): Result<string, T> {
   return sparkFunction("date_format", [column, pattern]);
 }
 
@@ -139,7 +140,7 @@ export function currentTimestamp(): Column<Date> {
  *
  * @example year(c.time)
  */
-export function year<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function year<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("year", [column]);
 }
 
@@ -148,7 +149,7 @@ export function year<T extends Date | Missing>(column: Column<T>): Result<number
  *
  * @example quarter(c.time)
  */
-export function quarter<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function quarter<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("quarter", [column]);
 }
 
@@ -157,7 +158,7 @@ export function quarter<T extends Date | Missing>(column: Column<T>): Result<num
  *
  * @example month(c.time)
  */
-export function month<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function month<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("month", [column]);
 }
 
@@ -166,7 +167,7 @@ export function month<T extends Date | Missing>(column: Column<T>): Result<numbe
  *
  * @example weekOfYear(c.time)
  */
-export function weekOfYear<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function weekOfYear<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("weekofyear", [column]);
 }
 
@@ -175,7 +176,7 @@ export function weekOfYear<T extends Date | Missing>(column: Column<T>): Result<
  *
  * @example dayOfMonth(c.time)
  */
-export function dayOfMonth<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function dayOfMonth<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("dayofmonth", [column]);
 }
 
@@ -184,7 +185,7 @@ export function dayOfMonth<T extends Date | Missing>(column: Column<T>): Result<
  *
  * @example dayOfWeek(c.time)
  */
-export function dayOfWeek<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function dayOfWeek<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("dayofweek", [column]);
 }
 
@@ -193,7 +194,7 @@ export function dayOfWeek<T extends Date | Missing>(column: Column<T>): Result<n
  *
  * @example hour(c.time)
  */
-export function hour<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function hour<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("hour", [column]);
 }
 
@@ -202,7 +203,7 @@ export function hour<T extends Date | Missing>(column: Column<T>): Result<number
  *
  * @example minute(c.time)
  */
-export function minute<T extends Date | Missing>(column: Column<T>): Result<number, T> {
+export function minute<T extends Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("minute", [column]);
 }
 
@@ -211,7 +212,10 @@ export function minute<T extends Date | Missing>(column: Column<T>): Result<numb
  *
  * @example dateAdd(c.day, 30)
  */
-export function dateAdd<T extends Date | Missing, O extends Numeric>(column: Column<T>, days: O): Result<Date, T, O> {
+export function dateAdd<T extends Date | Missing, O extends Numeric>(
+  column: ColumnOrName<T>,
+  days: O | string,
+): Result<Date, T, O> {
   return sparkFunction("date_add", [column, days]);
 }
 
@@ -220,7 +224,10 @@ export function dateAdd<T extends Date | Missing, O extends Numeric>(column: Col
  *
  * @example dateSub(c.day, 7)
  */
-export function dateSub<T extends Date | Missing, O extends Numeric>(column: Column<T>, days: O): Result<Date, T, O> {
+export function dateSub<T extends Date | Missing, O extends Numeric>(
+  column: ColumnOrName<T>,
+  days: O | string,
+): Result<Date, T, O> {
   return sparkFunction("date_sub", [column, days]);
 }
 
@@ -230,8 +237,8 @@ export function dateSub<T extends Date | Missing, O extends Numeric>(column: Col
  * @example addMonths(c.day, -1)
  */
 export function addMonths<T extends Date | Missing, O extends Numeric>(
-  column: Column<T>,
-  months: O,
+  column: ColumnOrName<T>,
+  months: O | string,
 ): Result<Date, T, O> {
   return sparkFunction("add_months", [column, months]);
 }
@@ -242,8 +249,8 @@ export function addMonths<T extends Date | Missing, O extends Numeric>(
  * @example dateDiff(c.shipped, c.ordered)
  */
 export function dateDiff<A extends Column<Date | Missing> | Date, B extends Column<Date | Missing> | Date>(
-  end: A,
-  start: B,
+  end: A | string,
+  start: B | string,
 ): Result<number, TypeOf<A>, B> {
   return sparkFunction("datediff", [end, start]);
 }
@@ -255,7 +262,7 @@ export function dateDiff<A extends Column<Date | Missing> | Date, B extends Colu
  */
 export function dateTrunc<T extends Date | Missing>(
   unit: DateUnit | Uppercase<DateUnit>,
-  column: Column<T>,
+  column: ColumnOrName<T>,
 ): Result<Date, T> {
   return sparkFunction("date_trunc", [unit, column]);
 }
@@ -265,7 +272,7 @@ export function dateTrunc<T extends Date | Missing>(
  *
  * @example dayOfYear(c.day)
  */
-export function dayOfYear<T extends string | Date | Missing>(column: Column<T>): Result<number, T> {
+export function dayOfYear<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("dayofyear", [column]);
 }
 
@@ -275,7 +282,10 @@ export function dayOfYear<T extends string | Date | Missing>(column: Column<T>):
  *
  * @example extract("week", c.day)
  */
-export function extract<T extends string | Date | Missing>(field: string, column: Column<T>): Result<number, T> {
+export function extract<T extends string | Date | Missing>(
+  field: string | Column<string>,
+  column: ColumnOrName<T>,
+): Result<number, T> {
   return sparkFunction("extract", [field, column]);
 }
 
@@ -286,8 +296,8 @@ export function extract<T extends string | Date | Missing>(field: string, column
  * @example monthsBetween(c.shipped, c.ordered)
  */
 export function monthsBetween<T extends string | Date | Missing, O extends Column<string | Date | Missing> | Date>(
-  end: Column<T>,
-  start: O,
+  end: ColumnOrName<T>,
+  start: O | string,
   roundOff = true,
 ): Result<number, T, O> {
   return sparkFunction("months_between", [end, start, flag(roundOff, "monthsBetween", "roundOff")]);
@@ -298,7 +308,10 @@ export function monthsBetween<T extends string | Date | Missing, O extends Colum
  *
  * @example nextDay(c.day, "Mon")
  */
-export function nextDay<T extends string | Date | Missing>(column: Column<T>, dayOfWeek: string): Result<Date, T> {
+export function nextDay<T extends string | Date | Missing>(
+  column: ColumnOrName<T>,
+  dayOfWeek: string,
+): Result<Date, T> {
   return sparkFunction("next_day", [column, dayOfWeek]);
 }
 
@@ -307,7 +320,7 @@ export function nextDay<T extends string | Date | Missing>(column: Column<T>, da
  *
  * @example second(c.time)
  */
-export function second<T extends string | Date | Missing>(column: Column<T>): Result<number, T> {
+export function second<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("second", [column]);
 }
 
@@ -316,7 +329,7 @@ export function second<T extends string | Date | Missing>(column: Column<T>): Re
  *
  * @example lastDay(c.day)
  */
-export function lastDay<T extends string | Date | Missing>(column: Column<T>): Result<Date, T> {
+export function lastDay<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<Date, T> {
   return sparkFunction("last_day", [column]);
 }
 
@@ -326,9 +339,9 @@ export function lastDay<T extends string | Date | Missing>(column: Column<T>): R
  * @example makeDate(c.year, 12, 31)
  */
 export function makeDate<Y extends Numeric, M extends Numeric, D extends Numeric>(
-  year: Y,
-  month: M,
-  day: D,
+  year: Y | string,
+  month: M | string,
+  day: D | string,
 ): Result<Date, TypeOf<Y>, M | D> {
   return sparkFunction("make_date", [year, month, day]);
 }
@@ -339,7 +352,7 @@ export function makeDate<Y extends Numeric, M extends Numeric, D extends Numeric
  * @example trunc(c.day, "month")
  */
 export function trunc<T extends string | Date | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   unit: DateUnit | Uppercase<DateUnit>,
 ): Result<Date, T> {
   return sparkFunction("trunc", [column, unit]);
@@ -350,7 +363,7 @@ export function trunc<T extends string | Date | Missing>(
  *
  * @example timestampSeconds(c.seconds)
  */
-export function timestampSeconds<T extends number | bigint | Missing>(column: Column<T>): Result<Date, T> {
+export function timestampSeconds<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<Date, T> {
   return sparkFunction("timestamp_seconds", [column]);
 }
 
@@ -361,7 +374,7 @@ export function timestampSeconds<T extends number | bigint | Missing>(column: Co
  * @example fromUtcTimestamp(c.time, "Asia/Tokyo")
  */
 export function fromUtcTimestamp<T extends string | Date | Missing, O extends Textual>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   zone: O,
 ): Result<Date, T, O> {
   return sparkFunction("from_utc_timestamp", [column, zone]);
@@ -373,7 +386,7 @@ export function fromUtcTimestamp<T extends string | Date | Missing, O extends Te
  * @example toUtcTimestamp(c.time, "Asia/Tokyo")
  */
 export function toUtcTimestamp<T extends string | Date | Missing, O extends Textual>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   zone: O,
 ): Result<Date, T, O> {
   return sparkFunction("to_utc_timestamp", [column, zone]);
@@ -392,7 +405,7 @@ export function toUtcTimestamp<T extends string | Date | Missing, O extends Text
  * @experimental
  */
 export function window(
-  time: Column<string | Date | Missing>,
+  time: ColumnOrName<string | Date | Missing>,
   duration: number | string,
   slide: number | string = duration,
 ): Column<{ start: Date; end: Date }> {
@@ -400,5 +413,63 @@ export function window(
   if (micros(slide) === 0 || micros(slide) > micros(duration) || !Number.isSafeInteger(micros(duration)))
     throw invalidArgument("window", "a positive duration, and a slide that is not longer", [duration, slide]);
   const lengths = [duration, slide].map((length) => literal(String(micros(length))));
-  return new Column(call("time_window", requireColumn(time, "window").node, ...lengths), { kind: "generator" });
+  return new Column(call("time_window", toColumn(time, "window").node, ...lengths), { kind: "generator" });
+}
+
+/** The same as `dayOfMonth`. */
+export function day<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
+  return sparkFunction("day", [column]);
+}
+
+/**
+ * Returns the day of the week, from 0 for Monday to 6 for Sunday.
+ *
+ * @example weekday(c.day)
+ */
+export function weekday<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
+  return sparkFunction("weekday", [column]);
+}
+
+/**
+ * Returns the microseconds since 1970.
+ *
+ * @example unixMicros(c.time)
+ */
+export function unixMicros<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
+  return sparkFunction("unix_micros", [column]);
+}
+
+/**
+ * Returns the whole milliseconds since 1970.
+ *
+ * @example unixMillis(c.time)
+ */
+export function unixMillis<T extends string | Date | Missing>(column: ColumnOrName<T>): Result<number, T> {
+  return sparkFunction("unix_millis", [column]);
+}
+
+/**
+ * Returns the instant of whole milliseconds since 1970.
+ *
+ * @example timestampMillis(c.millis)
+ */
+export function timestampMillis<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<Date, T> {
+  return sparkFunction("timestamp_millis", [column]);
+}
+
+/**
+ * Returns the instant of a local time, in a zone or else in the session's. One that does not exist is `SQL_EXECUTION`.
+ *
+ * @example makeTimestamp(c.year, 12, 31, 23, 59, 59.5)
+ */
+export function makeTimestamp(
+  year: Numeric | string,
+  month: Numeric | string,
+  day: Numeric | string,
+  hour: Numeric | string,
+  minute: Numeric | string,
+  seconds: Numeric | string,
+  zone?: Textual,
+): Column<Date | null> {
+  return sparkFunction("make_timestamp", [year, month, day, hour, minute, seconds, zone]);
 }

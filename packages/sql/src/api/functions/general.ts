@@ -4,8 +4,12 @@ import { copyOfData, type ValueType } from "volley/schema";
 import { FILE_NAME_ID } from "../../base/sql-text.js";
 import { type Expression, type Interpolated, literal } from "../../expression/node.js";
 import type { SparkFunctionName } from "../../spark/function-table.js";
+import { stackedColumns, takeNames } from "../../spark/text/stack.js";
+import { is, splitAtCommas, type Token, tokenize } from "../../spark/text/tokens.js";
 import { isSparkFunction, translate } from "../../spark/text/translate.js";
+import { unsupported } from "../../spark/unsupported.js";
 import { invalidArgument, namedParameters, requireNames, requireUnquotedValues, templateParts } from "../arguments.js";
+import type { ColumnOrName } from "../column.js";
 import {
   Column,
   type Comparable,
@@ -17,11 +21,15 @@ import {
   type NullIn,
   namedColumn,
   nullLiterals,
+  type OneOrList,
+  operandsOf,
   operate,
   requireColumn,
   type SortKey,
+  type SortOrder,
   sparkFunction,
   type TypeOf,
+  toColumn,
   type Widen,
   WindowSpec,
 } from "../column.js";
@@ -33,9 +41,10 @@ import { type ColumnKind, markUsed } from "../unused-columns.js";
 /** Calls a function that returns values of its operands. `adapt` derives the declared type of the result from theirs. */
 export function ofValues<T>(
   name: SparkFunctionName,
-  operands: readonly unknown[],
+  given: readonly unknown[],
   adapt = (type: ValueType): ValueType | undefined => type,
 ): Column<T> {
+  const operands = operandsOf(name, given);
   const declared: Declared = (input) => {
     const type = declaredByAny(operands)(input);
     return type && adapt(type);
@@ -62,7 +71,7 @@ export function flag(value: unknown, method: string, option: string): Column {
  * `SQL_ANALYSIS` if there is no such column. A dot is part of the name if a column has that name. Otherwise it follows the
  * name from `alias`, or else leads to a field, as in `window.start`.
  *
- * @example orders.where(() => col("total").gt(10))
+ * @example orders.where(col("total").gt(10))
  * @see PySpark's `functions.col`
  */
 export function col<T = Row[string]>(name: string): Column<NoInfer<T>> {
@@ -102,9 +111,9 @@ export function expr<T = unknown>(strings: TemplateStringsArray, ...operands: un
 export function sparkExpr<T = Row[string]>(strings: TemplateStringsArray, ...operands: unknown[]): Column<T>;
 /**
  * Returns an expression in that subset from a string, with the values of its `:name` parameters. The text is code, so pass
- * what others have typed as a parameter.
+ * what others have typed as a parameter. It may end with `AS name`. In `select`, it may be `stack(...) AS (a, b)`.
  *
- * @example orders.where(() => sparkExpr("total > :least", { least: 10 }))
+ * @example orders.where(sparkExpr("total > :least", { least: 10 }))
  * @experimental
  */
 export function sparkExpr<T = Row[string]>(text: string, parameters?: Readonly<Record<string, unknown>>): Column<T>;
@@ -113,7 +122,23 @@ export function sparkExpr(source: string | TemplateStringsArray, ...given: unkno
   if (typeof source !== "string")
     return sparkColumn(templateParts(source, "sparkExpr", "a string or a template literal"), given.map(copy), {});
   const parameters = Object.entries(namedParameters(given, "sparkExpr"));
-  return sparkColumn([source], [], Object.fromEntries(parameters.map(([name, value]) => [name, copy(value)])));
+  const values = Object.fromEntries(parameters.map(([name, value]) => [name, copy(value)]));
+  const tokens = tokenize([source]);
+  if (is(tokens[0], "stack") && tokens[1]?.kind === "(") return stackOf(source, tokens.slice(1), values) as never;
+  const [keyword, name] = tokens.slice(-2);
+  const label = is(keyword, "as") && (name?.kind === "word" || name?.kind === "name") ? name.text : undefined;
+  const text = label === undefined ? source : source.slice(0, keyword?.start);
+  return sparkColumn([text], [], values, label ?? text);
+}
+
+/** Returns the columns of `stack` by their names, for `select`. They are fields of one generator. */
+function stackOf(source: string, [list, ...rest]: Token[], parameters: Readonly<Record<string, unknown>>): object {
+  const columns = stackedColumns(splitAtCommas(list?.children ?? []), takeNames(rest));
+  if (rest.length > 0) throw unsupported("stack inside an expression");
+  const textOf = (value?: Token[]) => (value === undefined ? "NULL" : source.slice(value[0]?.start, value.at(-1)?.end));
+  const lists = columns.map(([, values]) => `array(${values.map(textOf).join(", ")})`);
+  const row = sparkColumn<Row>([`explode(arrays_zip(${lists.join(", ")}))`], [], parameters);
+  return Object.fromEntries(columns.map(([name], index) => [name, row.getField(String(index))]));
 }
 
 /** @internal Returns an expression in Spark's SQL, with the values between its parts and those of its `:name` parameters. */
@@ -121,6 +146,7 @@ export function sparkColumn<T>(
   parts: readonly string[],
   values: readonly unknown[],
   parameters: Readonly<Record<string, unknown>>,
+  label = parts.join("?"),
 ): Column<T> {
   const translated = (isRegistered: (name: string) => boolean) => {
     const text = translate({
@@ -137,7 +163,7 @@ export function sparkColumn<T>(
   // Only an action knows the registered functions. Until then, any unknown name may be one.
   const { kind } = translated((name) => !isSparkFunction(name));
   const node: Expression = { kind: "text", isSpark: true, read: (isRegistered) => translated(isRegistered).text };
-  return new Column(recordCall(node, "sparkExpr", [parts, values, parameters]), { kind });
+  return new Column(recordCall(node, "sparkExpr", [parts, values, parameters]), { kind, label });
 }
 
 /** Identifiers become part of the text, and the items of an array in `IN (...)` each become an operand. */
@@ -176,7 +202,10 @@ export type OneOf<T, Rest> =
   (NonNullable<T> extends bigint ? bigint : Widen<NonNullable<T>>) | (NullIn<T> & NullInAll<Rest>);
 
 /** Returns the first operand that is not null. */
-export function coalesce<T, Rest extends Comparable<T>[]>(first: Column<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
+export function coalesce<T = Row[string], Rest extends (Comparable<T> | string)[] = []>(
+  first: ColumnOrName<T>,
+  ...rest: Rest
+): Column<OneOf<T, Rest>> {
   return ofValues("coalesce", [first, ...rest], required);
 }
 
@@ -185,10 +214,10 @@ export function coalesce<T, Rest extends Comparable<T>[]>(first: Column<T>, ...r
  *
  * @example greatest(c.price, c.cost, 0)
  */
-export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
-  first: Column<T>,
-  ...rest: Rest
-): Column<OneOf<T, Rest>> {
+export function greatest<
+  T = Row[string],
+  Rest extends [Comparable<T> | string, ...(Comparable<T> | string)[]] = [string],
+>(first: ColumnOrName<T>, ...rest: Rest): Column<OneOf<T, Rest>> {
   return ofValues("greatest", [first, ...rest], required);
 }
 
@@ -197,11 +226,38 @@ export function greatest<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
  *
  * @example least(c.price, c.cost, 0)
  */
-export function least<T, Rest extends [Comparable<T>, ...Comparable<T>[]]>(
-  first: Column<T>,
+export function least<T = Row[string], Rest extends [Comparable<T> | string, ...(Comparable<T> | string)[]] = [string]>(
+  first: ColumnOrName<T>,
   ...rest: Rest
 ): Column<OneOf<T, Rest>> {
   return ofValues("least", [first, ...rest], required);
+}
+
+/** The same as `coalesce` of two operands. */
+export function ifnull<T = Row[string], O extends Comparable<T> | string = string>(
+  first: ColumnOrName<T>,
+  second: O,
+): Column<OneOf<T, [O]>> {
+  return ofValues("ifnull", [first, second], required);
+}
+
+/**
+ * Returns null if both operands are equal, and otherwise the first.
+ *
+ * @example nullif(c.total, lit(0))
+ */
+export function nullif<T = Row[string]>(column: ColumnOrName<T>, other: Comparable<T> | string): Column<T | null> {
+  return ofValues("nullif", [column, other]);
+}
+
+/** The same as `Column.isNotNull`. */
+export function isnotnull(column: ColumnOrName): Column<boolean> {
+  return sparkFunction("isnotnull", [column], { kind: "condition" });
+}
+
+/** The same as `Column.isNull`. */
+export function isnull(column: ColumnOrName): Column<boolean> {
+  return sparkFunction("isnull", [column], { kind: "condition" });
 }
 
 /** A `CASE` expression. Until `otherwise` is called, it is null for the rows that pass no test. */
@@ -255,9 +311,9 @@ export function when<O>(test: Condition, value: O): CaseWhen<TypeOf<O>> {
  */
 export const Window = {
   /** See `WindowSpec.partitionBy`. */
-  partitionBy: (...columns: Column<unknown>[]): WindowSpec => wholeWindow().partitionBy(...columns),
+  partitionBy: (...columns: OneOrList<ColumnOrName>[]): WindowSpec => wholeWindow().partitionBy(...columns),
   /** See `WindowSpec.orderBy`. */
-  orderBy: (...keys: SortKey[]): WindowSpec => wholeWindow().orderBy(...keys),
+  orderBy: (...keys: OneOrList<SortKey>[]): WindowSpec => wholeWindow().orderBy(...keys),
   /** The start of the partition, for `rowsBetween` and `rangeBetween`. */
   unboundedPreceding: Number.NEGATIVE_INFINITY,
   /** The end of the partition. */
@@ -293,6 +349,45 @@ export function inputFileName(): Column<string> {
  */
 export function raiseError(message: Column<string | Missing> | string): Column<never> {
   return sparkFunction("raise_error", [message instanceof Column ? message : lit(message)]);
+}
+
+/** The same as `Column.asc`. */
+export function asc(column: ColumnOrName): SortOrder {
+  return toColumn(column, "asc").asc();
+}
+
+/** The same as `Column.ascNullsFirst`. */
+export function ascNullsFirst(column: ColumnOrName): SortOrder {
+  return toColumn(column, "ascNullsFirst").ascNullsFirst();
+}
+
+/** The same as `Column.ascNullsLast`. */
+export function ascNullsLast(column: ColumnOrName): SortOrder {
+  return toColumn(column, "ascNullsLast").ascNullsLast();
+}
+
+/** The same as `Column.desc`. */
+export function desc(column: ColumnOrName): SortOrder {
+  return toColumn(column, "desc").desc();
+}
+
+/** The same as `Column.descNullsFirst`. */
+export function descNullsFirst(column: ColumnOrName): SortOrder {
+  return toColumn(column, "descNullsFirst").descNullsFirst();
+}
+
+/** The same as `Column.descNullsLast`. */
+export function descNullsLast(column: ColumnOrName): SortOrder {
+  return toColumn(column, "descNullsLast").descNullsLast();
+}
+
+/**
+ * Returns the DataFrame as it is, because a side of a join is broadcast by its measured size.
+ *
+ * @example orders.join(broadcast(orders.select("id")), "id")
+ */
+export function broadcast<Frame extends { readonly isStreaming: boolean }>(frame: Frame): Frame {
+  return frame;
 }
 
 function wholeWindow(): WindowSpec {

@@ -9,8 +9,9 @@ import { SPARK_FUNCTIONS } from "../../spark/function-table.js";
 import { structOf } from "../../spark/functions/nested.js";
 import { jsonMode } from "../../spark/json.js";
 import { declaredItem } from "../../types/zod-columns.js";
+import type { Selected, Selection } from "../argument-types.js";
 import { invalidArgument, requireNames } from "../arguments.js";
-import type { Selected, Selection } from "../base-data-frame.js";
+import type { ColumnOrName } from "../column.js";
 import {
   Column,
   type Comparable,
@@ -22,12 +23,16 @@ import {
   type Missing,
   type NullIn,
   type Numeric,
+  type OneOrList,
   type Operand,
+  operandsOf,
   type Result,
   requireColumn,
   sparkFunction,
   type TypeOf,
+  toColumn,
 } from "../column.js";
+import { defaultName } from "../default-names.js";
 import type { Row } from "../row-types.js";
 import { flag, listOf, ofValues } from "./general.js";
 
@@ -36,13 +41,24 @@ import { flag, listOf, ofValues } from "./general.js";
  *
  * @example struct({ city: c.city, zip: c.zip })
  */
-export function struct<S extends Selection>(fields: S): Column<Selected<S>> {
-  if (!isRecord(fields) || fields instanceof Column)
-    throw invalidArgument("struct", "named columns, such as { city: c.city }", fields);
-  const names = Object.keys(fields);
+export function struct<S extends Selection>(fields: S): Column<Selected<S>>;
+/**
+ * A field is named like its column or its alias, or else `col1`, `col2` and so on by its position.
+ *
+ * @example struct("city", col("zip").alias("code"))
+ */
+export function struct(...fields: OneOrList<ColumnOrName>[]): Column<Row>;
+export function struct(...given: unknown[]): Column {
+  const fields = given.flat().flatMap((field, index): [string, Column][] => {
+    if (isRecord(field) && !(field instanceof Column))
+      return Object.entries(field).map(([name, value]) => [name, requireColumn(value, "struct")]);
+    const column = toColumn(field, "struct");
+    return [[column.label ?? (column.node.kind === "name" ? defaultName(column.node) : `col${index + 1}`), column]];
+  });
+  const names = fields.map(([name]) => name);
   requireNames(names, "struct", 1);
   requireDistinct(names);
-  const columns = Object.values(fields).map((column) => requireColumn(column, "struct"));
+  const columns = fields.map(([, column]) => column);
   const declared: Declared = (input) => {
     const types = columns.map((column) => column.declared(input));
     if (!types.some(Boolean)) return undefined;
@@ -58,7 +74,9 @@ export function struct<S extends Selection>(fields: S): Column<Selected<S>> {
  *
  * @example array(c.home, c.work)
  */
-export function array<First, Rest extends Comparable<TypeOf<First>>[]>(
+export function array(columns: readonly ColumnOrName[]): Column<Row[string][]>;
+/** The first operand gives the type. */
+export function array<First, Rest extends (Comparable<TypeOf<First>> | string)[]>(
   first: First,
   ...rest: Rest
 ): Column<(TypeOf<First> | NullIn<TypeOf<Rest[number]>>)[]>;
@@ -73,7 +91,7 @@ export function array(...operands: unknown[]): Column {
  *
  * @example orders.withColumn("tag", (c) => explode(c.tags))
  */
-export function explode<T>(column: Column<readonly T[] | Missing>): Column<T> {
+export function explode<T = Row[string]>(column: ColumnOrName<readonly T[] | Missing>): Column<T> {
   return ofValues("explode", [column], declaredItem);
 }
 
@@ -82,7 +100,7 @@ export function explode<T>(column: Column<readonly T[] | Missing>): Column<T> {
  *
  * @example orders.withColumn("tag", (c) => explodeOuter(c.tags))
  */
-export function explodeOuter<T>(column: Column<readonly T[] | Missing>): Column<T | null> {
+export function explodeOuter<T = Row[string]>(column: ColumnOrName<readonly T[] | Missing>): Column<T | null> {
   return ofValues("explode_outer", [column], declaredItem);
 }
 
@@ -91,12 +109,11 @@ export function explodeOuter<T>(column: Column<readonly T[] | Missing>): Column<
  *
  * @example get(split(c.path, "/"), 0)
  */
-export function get<T extends readonly unknown[] | Missing>(
-  list: Column<T>,
-  index: number | Column<number | Missing>,
+export function get<T extends readonly unknown[] | Missing = Row[string]>(
+  list: ColumnOrName<T>,
+  index: number | Column<number | Missing> | string,
 ): Column<ItemOf<NonNullable<T>> | null> {
-  const { declared } = requireColumn(list, "get");
-  return sparkFunction("get", [list, index], { declared: (input) => declaredItem(declared(input)) });
+  return ofValues("get", [list, index], declaredItem);
 }
 
 /**
@@ -105,12 +122,11 @@ export function get<T extends readonly unknown[] | Missing>(
  *
  * @example elementAt(split(c.path, "/"), -1)
  */
-export function elementAt<T extends readonly unknown[] | ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
+export function elementAt<T extends readonly unknown[] | ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
   key: KeyOf<NonNullable<T>> | Column<KeyOf<NonNullable<T>> | Missing>,
 ): Column<ItemOf<NonNullable<T>> | null> {
-  const { declared } = requireColumn(column, "elementAt");
-  return sparkFunction("element_at", [column, key], { declared: (input) => declaredItem(declared(input)) });
+  return ofValues("element_at", [column, key], declaredItem);
 }
 
 /**
@@ -119,7 +135,7 @@ export function elementAt<T extends readonly unknown[] | ReadonlyMap<unknown, un
  * @example size(c.tags)
  */
 export function size<T extends readonly unknown[] | ReadonlySet<unknown> | ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
 ): Result<number, T> {
   return sparkFunction("size", [column]);
 }
@@ -129,11 +145,11 @@ export function size<T extends readonly unknown[] | ReadonlySet<unknown> | Reado
  *
  * @example arrayContains(c.tags, "sale")
  */
-export function arrayContains<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
-  column: Column<T>,
-  value: O,
-): Result<boolean, T | ItemOf<NonNullable<T>>, O> {
-  return sparkFunction("array_contains", [requireColumn(column, "arrayContains"), value], { kind: "condition" });
+export function arrayContains<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends Comparable<ItemOf<NonNullable<T>>> = Row[string],
+>(column: ColumnOrName<T>, value: O): Result<boolean, T | ItemOf<NonNullable<T>>, O> {
+  return sparkFunction("array_contains", [column, value], { kind: "condition" });
 }
 
 /**
@@ -141,7 +157,9 @@ export function arrayContains<T extends readonly unknown[] | Missing, O extends 
  *
  * @example arrayDistinct(c.tags)
  */
-export function arrayDistinct<T extends readonly unknown[] | Missing>(column: Column<T>): Column<T> {
+export function arrayDistinct<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+): Column<T> {
   return ofValues("array_distinct", [column]);
 }
 
@@ -150,8 +168,11 @@ export function arrayDistinct<T extends readonly unknown[] | Missing>(column: Co
  *
  * @example sortArray(c.scores, false)
  */
-export function sortArray<T extends readonly unknown[] | Missing>(column: Column<T>, ascending = true): Column<T> {
-  return ofValues("sort_array", [requireColumn(column, "sortArray"), flag(ascending, "sortArray", "ascending")]);
+export function sortArray<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  ascending = true,
+): Column<T> {
+  return ofValues("sort_array", [column, flag(ascending, "sortArray", "ascending")]);
 }
 
 /**
@@ -159,9 +180,13 @@ export function sortArray<T extends readonly unknown[] | Missing>(column: Column
  *
  * @example createMap(lit("city"), c.city, lit("zip"), c.zip)
  */
-export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<Map<TypeOf<K>, TypeOf<V> | null>> {
-  if (others.length % 2 === 1) throw invalidArgument("createMap", "a value after each key", others.at(-1));
-  return sparkFunction("map", [key, value, ...others]);
+export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<Map<TypeOf<K>, TypeOf<V> | null>>;
+/** The keys and values may also be in one list. */
+export function createMap(columns: readonly ColumnOrName[]): Column<Map<Row[string], Row[string]>>;
+export function createMap(...given: unknown[]): Column {
+  const operands = operandsOf("map", given);
+  if (operands.length % 2 === 1) throw invalidArgument("createMap", "a value after each key", given.at(-1));
+  return sparkFunction("map", operands);
 }
 
 /**
@@ -174,7 +199,7 @@ export function createMap<K, V>(key: K, value: V, ...others: unknown[]): Column<
  * @example fromJson<{ id: number; tags: string[] }>(c.payload, "id int, tags array<string>", { mode: "PERMISSIVE" })
  */
 export function fromJson<T = Row>(
-  column: Column<string | Missing>,
+  column: ColumnOrName<string | Missing>,
   schema: string,
   options: { readonly mode?: "FAILFAST" | "PERMISSIVE" } = {},
 ): Column<T | null> {
@@ -187,7 +212,7 @@ export function fromJson<T = Row>(
  *
  * @example toJson(struct({ city: c.city, zip: c.zip }))
  */
-export function toJson<T extends object | Missing>(column: Column<T>): Result<string, T> {
+export function toJson<T extends object | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("to_json", [column]);
 }
 
@@ -196,7 +221,7 @@ export function toJson<T extends object | Missing>(column: Column<T>): Result<st
  *
  * @example getJsonObject(c.payload, "$.items[0].name")
  */
-export function getJsonObject(column: Column<string | Missing>, path: string): Column<string | null> {
+export function getJsonObject(column: ColumnOrName<string | Missing>, path: string): Column<string | null> {
   return sparkFunction("get_json_object", [column, path]);
 }
 
@@ -205,10 +230,10 @@ export function getJsonObject(column: Column<string | Missing>, path: string): C
  *
  * @example arrayExcept(c.tags, c.labels)
  */
-export function arrayExcept<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
-  column: Column<T>,
-  other: Column<O>,
-): Column<T | NullIn<O>> {
+export function arrayExcept<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends readonly unknown[] | Missing = Row[string],
+>(column: ColumnOrName<T>, other: ColumnOrName<O>): Column<T | NullIn<O>> {
   return ofValues("array_except", [column, other]);
 }
 
@@ -217,10 +242,10 @@ export function arrayExcept<T extends readonly unknown[] | Missing, O extends re
  *
  * @example arrayIntersect(c.tags, c.labels)
  */
-export function arrayIntersect<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
-  column: Column<T>,
-  other: Column<O>,
-): Column<T | NullIn<O>> {
+export function arrayIntersect<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends readonly unknown[] | Missing = Row[string],
+>(column: ColumnOrName<T>, other: ColumnOrName<O>): Column<T | NullIn<O>> {
   return ofValues("array_intersect", [column, other]);
 }
 
@@ -229,10 +254,10 @@ export function arrayIntersect<T extends readonly unknown[] | Missing, O extends
  *
  * @example arrayUnion(c.tags, c.labels)
  */
-export function arrayUnion<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
-  column: Column<T>,
-  other: Column<O>,
-): Column<T | O> {
+export function arrayUnion<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends readonly unknown[] | Missing = Row[string],
+>(column: ColumnOrName<T>, other: ColumnOrName<O>): Column<T | O> {
   return ofValues("array_union", [column, other]);
 }
 
@@ -242,8 +267,8 @@ export function arrayUnion<T extends readonly unknown[] | Missing, O extends rea
  * @example arraysOverlap(c.tags, c.labels)
  */
 export function arraysOverlap<T extends readonly unknown[] | Missing, O extends readonly unknown[] | Missing>(
-  column: Column<T>,
-  other: Column<O>,
+  column: ColumnOrName<T>,
+  other: ColumnOrName<O>,
 ): Column<boolean | null> {
   return sparkFunction("arrays_overlap", [column, other], { kind: "condition" });
 }
@@ -254,7 +279,7 @@ export function arraysOverlap<T extends readonly unknown[] | Missing, O extends 
  * @example arrayJoin(c.tags, ", ")
  */
 export function arrayJoin<T extends readonly unknown[] | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   separator: string,
   nullReplacement?: string,
 ): Result<string, T> {
@@ -266,8 +291,8 @@ export function arrayJoin<T extends readonly unknown[] | Missing>(
  *
  * @example arrayMax(c.scores)
  */
-export function arrayMax<T extends readonly unknown[] | Missing>(
-  column: Column<T>,
+export function arrayMax<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Column<ItemOf<NonNullable<T>> | null> {
   return ofValues("array_max", [column], declaredItem);
 }
@@ -277,8 +302,8 @@ export function arrayMax<T extends readonly unknown[] | Missing>(
  *
  * @example arrayMin(c.scores)
  */
-export function arrayMin<T extends readonly unknown[] | Missing>(
-  column: Column<T>,
+export function arrayMin<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Column<ItemOf<NonNullable<T>> | null> {
   return ofValues("array_min", [column], declaredItem);
 }
@@ -288,10 +313,10 @@ export function arrayMin<T extends readonly unknown[] | Missing>(
  *
  * @example arrayPosition(c.tags, "sale")
  */
-export function arrayPosition<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
-  column: Column<T>,
-  value: O,
-): Result<number, T, O> {
+export function arrayPosition<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends Comparable<ItemOf<NonNullable<T>>> = Row[string],
+>(column: ColumnOrName<T>, value: O): Result<number, T, O> {
   return sparkFunction("array_position", [column, value]);
 }
 
@@ -300,10 +325,10 @@ export function arrayPosition<T extends readonly unknown[] | Missing, O extends 
  *
  * @example arrayRemove(c.tags, "sale")
  */
-export function arrayRemove<T extends readonly unknown[] | Missing, O extends Comparable<ItemOf<NonNullable<T>>>>(
-  column: Column<T>,
-  value: O,
-): Column<T | NullIn<TypeOf<O>>> {
+export function arrayRemove<
+  T extends readonly unknown[] | Missing = Row[string],
+  O extends Comparable<ItemOf<NonNullable<T>>> = Row[string],
+>(column: ColumnOrName<T>, value: O): Column<T | NullIn<TypeOf<O>>> {
   return ofValues("array_remove", [column, value]);
 }
 
@@ -312,7 +337,7 @@ export function arrayRemove<T extends readonly unknown[] | Missing, O extends Co
  *
  * @example arrayRepeat(c.name, 3)
  */
-export function arrayRepeat<V, O extends Numeric>(value: V, count: O): Result<TypeOf<V>[], never, O> {
+export function arrayRepeat<V, O extends Numeric>(value: V | string, count: O | string): Result<TypeOf<V>[], never, O> {
   return sparkFunction("array_repeat", [value, count]);
 }
 
@@ -321,7 +346,7 @@ export function arrayRepeat<V, O extends Numeric>(value: V, count: O): Result<Ty
  *
  * @example arraySort(c.scores)
  */
-export function arraySort<T extends readonly unknown[] | Missing>(column: Column<T>): Column<T> {
+export function arraySort<T extends readonly unknown[] | Missing = Row[string]>(column: ColumnOrName<T>): Column<T> {
   return ofValues("array_sort", [column]);
 }
 
@@ -331,7 +356,7 @@ export function arraySort<T extends readonly unknown[] | Missing>(column: Column
  *
  * @example arraysZip(c.tags, c.scores)
  */
-export function arraysZip<T = Row>(...columns: Column<readonly unknown[] | Missing>[]): Column<T[] | null> {
+export function arraysZip<T = Row>(...columns: ColumnOrName<readonly unknown[] | Missing>[]): Column<T[] | null> {
   return sparkFunction("arrays_zip", columns);
 }
 
@@ -340,8 +365,8 @@ export function arraysZip<T = Row>(...columns: Column<readonly unknown[] | Missi
  *
  * @example flatten(array(c.tags, c.labels))
  */
-export function flatten<T extends readonly (readonly unknown[] | Missing)[] | Missing>(
-  column: Column<T>,
+export function flatten<T extends readonly (readonly unknown[] | Missing)[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Column<ItemOf<NonNullable<T>> | NullIn<T>> {
   return ofValues("flatten", [column], declaredItem);
 }
@@ -353,9 +378,9 @@ export function flatten<T extends readonly (readonly unknown[] | Missing)[] | Mi
  * @example sequence(1, c.count)
  */
 export function sequence<A extends Numeric | Column<Date | Missing>, B extends Numeric | Column<Date | Missing>>(
-  start: A,
-  stop: B,
-  step?: Column<unknown> | number,
+  start: A | string,
+  stop: B | string,
+  step?: Column<unknown> | number | string,
 ): Result<NonNullable<TypeOf<A>>[], TypeOf<A>, B> {
   return sparkFunction("sequence", [start, stop, step]);
 }
@@ -365,18 +390,19 @@ export function sequence<A extends Numeric | Column<Date | Missing>, B extends N
  *
  * @example slice(c.tags, 1, 2)
  */
-export function slice<T extends readonly unknown[] | Missing>(
-  column: Column<T>,
-  start: Operand<number>,
-  size: Operand<number>,
+export function slice<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  start: Operand<number> | string,
+  size: Operand<number> | string,
 ): Column<T> {
   return ofValues("slice", [column, start, size]);
 }
 
 function withPositions<P, T>(
   name: "posexplode" | "posexplode_outer",
-  column: Column,
+  given: ColumnOrName,
 ): { pos: Column<P>; col: Column<T> } {
+  const column = toColumn(given, name);
   const col = ofValues<T>(name, [column], declaredItem);
   const write = (list: string) => SPARK_FUNCTIONS[name].position?.(list) ?? "";
   const position = template([call("repeated_list", column.node)], write, ["generator"]);
@@ -388,7 +414,9 @@ function withPositions<P, T>(
  *
  * @example orders.withColumns((c) => posexplode(c.tags))
  */
-export function posexplode<T>(column: Column<readonly T[] | Missing>): { pos: Column<number>; col: Column<T> } {
+export function posexplode<T = Row[string]>(
+  column: ColumnOrName<readonly T[] | Missing>,
+): { pos: Column<number>; col: Column<T> } {
   return withPositions("posexplode", column);
 }
 
@@ -397,7 +425,9 @@ export function posexplode<T>(column: Column<readonly T[] | Missing>): { pos: Co
  *
  * @example orders.withColumns((c) => posexplodeOuter(c.tags))
  */
-export function posexplodeOuter<T>(column: Column<readonly T[] | Missing>): {
+export function posexplodeOuter<T = Row[string]>(
+  column: ColumnOrName<readonly T[] | Missing>,
+): {
   pos: Column<number | null>;
   col: Column<T | null>;
 } {
@@ -409,8 +439,8 @@ export function posexplodeOuter<T>(column: Column<readonly T[] | Missing>): {
  *
  * @example mapKeys(c.prices)
  */
-export function mapKeys<T extends ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
+export function mapKeys<T extends ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Result<KeyOf<NonNullable<T>>[], T> {
   return sparkFunction("map_keys", [column]);
 }
@@ -420,8 +450,8 @@ export function mapKeys<T extends ReadonlyMap<unknown, unknown> | Missing>(
  *
  * @example mapValues(c.prices)
  */
-export function mapValues<T extends ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
+export function mapValues<T extends ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Result<ItemOf<NonNullable<T>>[], T> {
   return sparkFunction("map_values", [column]);
 }
@@ -431,8 +461,8 @@ export function mapValues<T extends ReadonlyMap<unknown, unknown> | Missing>(
  *
  * @example mapEntries(c.prices)
  */
-export function mapEntries<T extends ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
+export function mapEntries<T extends ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
 ): Result<{ key: KeyOf<NonNullable<T>>; value: ItemOf<NonNullable<T>> }[], T> {
   return sparkFunction("map_entries", [column]);
 }
@@ -442,9 +472,9 @@ export function mapEntries<T extends ReadonlyMap<unknown, unknown> | Missing>(
  *
  * @example mapConcat(c.prices, c.fees)
  */
-export function mapConcat<T extends ReadonlyMap<unknown, unknown> | Missing>(
-  column: Column<T>,
-  ...others: Column<NoInfer<T> | Missing>[]
+export function mapConcat<T extends ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  ...others: ColumnOrName<NoInfer<T> | Missing>[]
 ): Column<T | null> {
   return sparkFunction("map_concat", [column, ...others]);
 }
@@ -454,9 +484,9 @@ export function mapConcat<T extends ReadonlyMap<unknown, unknown> | Missing>(
  *
  * @example mapFromArrays(c.tags, c.scores)
  */
-export function mapFromArrays<K, V>(
-  keys: Column<readonly K[] | Missing>,
-  values: Column<readonly V[] | Missing>,
+export function mapFromArrays<K = Row[string], V = Row[string]>(
+  keys: ColumnOrName<readonly K[] | Missing>,
+  values: ColumnOrName<readonly V[] | Missing>,
 ): Column<Map<NonNullable<K>, V> | null> {
   return sparkFunction("map_from_arrays", [keys, values]);
 }
@@ -468,7 +498,57 @@ export function mapFromArrays<K, V>(
  * @example mapFromEntries(mapEntries(c.prices))
  */
 export function mapFromEntries<K = Row[string], V = Row[string]>(
-  column: Column<readonly (object | Missing)[] | Missing>,
+  column: ColumnOrName<readonly (object | Missing)[] | Missing>,
 ): Column<Map<K, V> | null> {
   return sparkFunction("map_from_entries", [column]);
+}
+
+/**
+ * Appends a value, which may be null, to a list.
+ *
+ * @example arrayAppend(c.tags, "sale")
+ */
+export function arrayAppend<T extends readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  value: Comparable<ItemOf<NonNullable<T>>>,
+): Column<T> {
+  return ofValues("array_append", [column, value]);
+}
+
+/**
+ * Removes the nulls of a list.
+ *
+ * @example arrayCompact(c.tags)
+ */
+export function arrayCompact<T extends readonly unknown[] | Missing = Row[string]>(column: ColumnOrName<T>): Column<T> {
+  return ofValues("array_compact", [column]);
+}
+
+/** The same as `size` of a list. */
+export function arraySize<T extends readonly unknown[] | Missing>(column: ColumnOrName<T>): Result<number, T> {
+  return sparkFunction("array_size", [column]);
+}
+
+/**
+ * Like `elementAt`, but a string as `key` is the name of a column, as in PySpark.
+ *
+ * @example tryElementAt(c.tags, lit(1))
+ */
+export function tryElementAt<T extends readonly unknown[] | ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  key: ColumnOrName | number,
+): Column<ItemOf<NonNullable<T>> | null> {
+  return ofValues("try_element_at", [column, key], declaredItem);
+}
+
+/**
+ * Whether a map has a key.
+ *
+ * @example mapContainsKey(c.prices, "tea")
+ */
+export function mapContainsKey<T extends ReadonlyMap<unknown, unknown> | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+  key: Comparable<KeyOf<NonNullable<T>>>,
+): Column<boolean | null> {
+  return sparkFunction("map_contains_key", [column, key], { kind: "condition" });
 }

@@ -1,6 +1,7 @@
 /** Spark's functions of numbers and of their bits. */
 
 import { requireInteger } from "volley/internal";
+import type { ColumnOrName } from "../column.js";
 import {
   type Column,
   type Missing,
@@ -14,14 +15,14 @@ import { lit } from "./general.js";
 
 /** Rounds half away from zero, to a constant number of places (0 by default). A double counts as its shortest text, so 1.005 becomes 1.01. */
 export function round<T extends number | bigint | Missing>(
-  column: Column<T>,
-  digits?: Exclude<Numeric, null>,
+  column: ColumnOrName<T>,
+  digits?: Exclude<Numeric, null> | string,
 ): Result<number, T> {
   return sparkFunction("round", [column, digits]);
 }
 
 /** Returns the absolute value. */
-export function abs<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function abs<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("abs", [column]);
 }
 
@@ -30,7 +31,7 @@ export function abs<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example floor(c.age.div(10))
  */
-export function floor<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function floor<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("floor", [column]);
 }
 
@@ -39,7 +40,7 @@ export function floor<T extends number | bigint | Missing>(column: Column<T>): R
  *
  * @example ceil(c.age.div(10))
  */
-export function ceil<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function ceil<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("ceil", [column]);
 }
 
@@ -48,7 +49,10 @@ export function ceil<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example pow(c.radius, 2)
  */
-export function pow<A extends Numeric, B extends Numeric>(base: A, exponent: B): Result<number, TypeOf<A>, B> {
+export function pow<A extends Numeric, B extends Numeric>(
+  base: A | string,
+  exponent: B | string,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("pow", [base, exponent]);
 }
 
@@ -57,15 +61,15 @@ export function pow<A extends Numeric, B extends Numeric>(base: A, exponent: B):
  *
  * @example log(c.income)
  */
-export function log(column: Column<number | bigint | Missing>): Column<number | null>;
+export function log(column: ColumnOrName<number | bigint | Missing>): Column<number | null>;
 /**
  * Returns the logarithm to a base, or null for a value that is not positive.
  *
  * @example log(2, c.size)
  */
-export function log(base: Numeric, column: Column<number | bigint | Missing>): Column<number | null>;
+export function log(base: Numeric | string, column: ColumnOrName<number | bigint | Missing>): Column<number | null>;
 // The default keeps `log.length` at 1, so that `transform(list, log)` passes no index.
-export function log(first: Numeric, second: Numeric | undefined = undefined): Column<number | null> {
+export function log(first: Numeric | string, second: Numeric | string | undefined = undefined): Column<number | null> {
   return sparkFunction("log", [first, second]);
 }
 
@@ -74,7 +78,7 @@ export function log(first: Numeric, second: Numeric | undefined = undefined): Co
  *
  * @example log10(c.population)
  */
-export function log10(column: Column<number | bigint | Missing>): Column<number | null> {
+export function log10(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("log10", [column]);
 }
 
@@ -83,7 +87,7 @@ export function log10(column: Column<number | bigint | Missing>): Column<number 
  *
  * @example tryDivide(c.clicks, c.views)
  */
-export function tryDivide(dividend: Numeric, divisor: Numeric): Column<number | null> {
+export function tryDivide(dividend: Numeric | string, divisor: Numeric | string): Column<number | null> {
   return sparkFunction("try_divide", [dividend, divisor]);
 }
 
@@ -92,7 +96,10 @@ export function tryDivide(dividend: Numeric, divisor: Numeric): Column<number | 
  *
  * @example pmod(c.offset, 24)
  */
-export function pmod<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
+export function pmod<A extends Numeric, B extends Numeric>(
+  dividend: A | string,
+  divisor: B | string,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("pmod", [dividend, divisor]);
 }
 
@@ -101,7 +108,10 @@ export function pmod<A extends Numeric, B extends Numeric>(dividend: A, divisor:
  *
  * @example div(c.seconds, 60)
  */
-export function div<A extends Numeric, B extends Numeric>(dividend: A, divisor: B): Result<number, TypeOf<A>, B> {
+export function div<A extends Numeric, B extends Numeric>(
+  dividend: A | string,
+  divisor: B | string,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("div", [dividend, divisor]);
 }
 
@@ -110,7 +120,7 @@ export function div<A extends Numeric, B extends Numeric>(dividend: A, divisor: 
  *
  * @example sqrt(c.area)
  */
-export function sqrt<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function sqrt<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("sqrt", [column]);
 }
 
@@ -119,7 +129,7 @@ export function sqrt<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example cbrt(c.volume)
  */
-export function cbrt<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function cbrt<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("cbrt", [column]);
 }
 
@@ -128,7 +138,7 @@ export function cbrt<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example exp(c.rate)
  */
-export function exp<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function exp<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("exp", [column]);
 }
 
@@ -137,7 +147,7 @@ export function exp<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example expm1(c.rate)
  */
-export function expm1<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function expm1<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("expm1", [column]);
 }
 
@@ -146,7 +156,7 @@ export function expm1<T extends number | bigint | Missing>(column: Column<T>): R
  *
  * @example signum(c.balance)
  */
-export function signum<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function signum<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("signum", [column]);
 }
 
@@ -155,7 +165,7 @@ export function signum<T extends number | bigint | Missing>(column: Column<T>): 
  *
  * @example rint(c.score)
  */
-export function rint<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function rint<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("rint", [column]);
 }
 
@@ -164,7 +174,7 @@ export function rint<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example degrees(c.angle)
  */
-export function degrees<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function degrees<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("degrees", [column]);
 }
 
@@ -173,7 +183,7 @@ export function degrees<T extends number | bigint | Missing>(column: Column<T>):
  *
  * @example radians(c.latitude)
  */
-export function radians<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function radians<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("radians", [column]);
 }
 
@@ -182,7 +192,7 @@ export function radians<T extends number | bigint | Missing>(column: Column<T>):
  *
  * @example sin(c.angle)
  */
-export function sin<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function sin<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("sin", [column]);
 }
 
@@ -191,7 +201,7 @@ export function sin<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example cos(c.angle)
  */
-export function cos<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function cos<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("cos", [column]);
 }
 
@@ -200,7 +210,7 @@ export function cos<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example tan(c.angle)
  */
-export function tan<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function tan<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("tan", [column]);
 }
 
@@ -209,7 +219,7 @@ export function tan<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example cot(c.angle)
  */
-export function cot<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function cot<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("cot", [column]);
 }
 
@@ -218,7 +228,7 @@ export function cot<T extends number | bigint | Missing>(column: Column<T>): Res
  *
  * @example asin(c.ratio)
  */
-export function asin<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function asin<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("asin", [column]);
 }
 
@@ -227,7 +237,7 @@ export function asin<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example acos(c.ratio)
  */
-export function acos<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function acos<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("acos", [column]);
 }
 
@@ -236,7 +246,7 @@ export function acos<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example atan(c.slope)
  */
-export function atan<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function atan<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("atan", [column]);
 }
 
@@ -245,7 +255,7 @@ export function atan<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example sinh(c.score)
  */
-export function sinh<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function sinh<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("sinh", [column]);
 }
 
@@ -254,7 +264,7 @@ export function sinh<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example cosh(c.score)
  */
-export function cosh<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function cosh<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("cosh", [column]);
 }
 
@@ -263,7 +273,7 @@ export function cosh<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example tanh(c.score)
  */
-export function tanh<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function tanh<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("tanh", [column]);
 }
 
@@ -272,7 +282,7 @@ export function tanh<T extends number | bigint | Missing>(column: Column<T>): Re
  *
  * @example bitwiseNot(c.flags)
  */
-export function bitwiseNot<T extends number | bigint | Missing>(column: Column<T>): Result<number, T> {
+export function bitwiseNot<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("bitwise_not", [column]);
 }
 
@@ -281,7 +291,7 @@ export function bitwiseNot<T extends number | bigint | Missing>(column: Column<T
  *
  * @example log1p(c.rate)
  */
-export function log1p(column: Column<number | bigint | Missing>): Column<number | null> {
+export function log1p(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("log1p", [column]);
 }
 
@@ -290,7 +300,7 @@ export function log1p(column: Column<number | bigint | Missing>): Column<number 
  *
  * @example log2(c.size)
  */
-export function log2(column: Column<number | bigint | Missing>): Column<number | null> {
+export function log2(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("log2", [column]);
 }
 
@@ -299,7 +309,7 @@ export function log2(column: Column<number | bigint | Missing>): Column<number |
  *
  * @example factorial(c.count)
  */
-export function factorial(column: Column<number | bigint | Missing>): Column<number | null> {
+export function factorial(column: ColumnOrName<number | bigint | Missing>): Column<number | null> {
   return sparkFunction("factorial", [column]);
 }
 
@@ -308,7 +318,10 @@ export function factorial(column: Column<number | bigint | Missing>): Column<num
  *
  * @example bround(c.total, 2)
  */
-export function bround<T extends number | bigint | Missing>(column: Column<T>, digits?: number): Result<number, T> {
+export function bround<T extends number | bigint | Missing>(
+  column: ColumnOrName<T>,
+  digits?: number,
+): Result<number, T> {
   return sparkFunction("bround", [column, digits]);
 }
 
@@ -317,7 +330,10 @@ export function bround<T extends number | bigint | Missing>(column: Column<T>, d
  *
  * @example hypot(c.width, c.height)
  */
-export function hypot<A extends Numeric, B extends Numeric>(x: A, y: B): Result<number, TypeOf<A>, B> {
+export function hypot<A extends Numeric, B extends Numeric>(
+  x: A | string,
+  y: B | string,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("hypot", [x, y]);
 }
 
@@ -326,7 +342,10 @@ export function hypot<A extends Numeric, B extends Numeric>(x: A, y: B): Result<
  *
  * @example atan2(c.y, c.x)
  */
-export function atan2<A extends Numeric, B extends Numeric>(y: A, x: B): Result<number, TypeOf<A>, B> {
+export function atan2<A extends Numeric, B extends Numeric>(
+  y: A | string,
+  x: B | string,
+): Result<number, TypeOf<A>, B> {
   return sparkFunction("atan2", [y, x]);
 }
 
@@ -335,7 +354,7 @@ export function atan2<A extends Numeric, B extends Numeric>(y: A, x: B): Result<
  *
  * @example isnan(c.score)
  */
-export function isnan(column: Column<number | bigint | Missing>): Column<boolean> {
+export function isnan(column: ColumnOrName<number | bigint | Missing>): Column<boolean> {
   return sparkFunction("isnan", [column], { kind: "condition" });
 }
 
@@ -345,8 +364,8 @@ export function isnan(column: Column<number | bigint | Missing>): Column<boolean
  * @example nanvl(c.score, 0)
  */
 export function nanvl<T extends number | bigint | Missing, O extends Numeric>(
-  column: Column<T>,
-  other: O,
+  column: ColumnOrName<T>,
+  other: O | string,
 ): Result<number, T, O> {
   return sparkFunction("nanvl", [column, other]);
 }
@@ -382,7 +401,7 @@ export function randn(seed?: number): Column<number> {
  *
  * @example bin(c.flags)
  */
-export function bin<T extends number | bigint | Missing>(column: Column<T>): Result<string, T> {
+export function bin<T extends number | bigint | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("bin", [column]);
 }
 
@@ -393,7 +412,7 @@ export function bin<T extends number | bigint | Missing>(column: Column<T>): Res
  * @example conv(c.color, 16, 10)
  */
 export function conv(
-  column: Column<string | number | bigint | Missing>,
+  column: ColumnOrName<string | number | bigint | Missing>,
   fromBase: number,
   toBase: number,
 ): Column<string | null> {
@@ -406,7 +425,7 @@ export function conv(
  * @example shiftLeft(c.flags, 2)
  */
 export function shiftLeft<T extends number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   bits: Operand<number>,
 ): Result<number, T> {
   return sparkFunction("shiftleft", [column, bits]);
@@ -418,7 +437,7 @@ export function shiftLeft<T extends number | bigint | Missing>(
  * @example shiftRight(c.flags, 2)
  */
 export function shiftRight<T extends number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   bits: Operand<number>,
 ): Result<number, T> {
   return sparkFunction("shiftright", [column, bits]);

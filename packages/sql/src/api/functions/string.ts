@@ -1,9 +1,11 @@
 /** Spark's functions of text. Positions and lengths count code points. */
 
 import { regexText } from "../../spark/regex.js";
+import type { ColumnOrName } from "../column.js";
 import {
   type Column,
   type ItemOf,
+  literalOf,
   type Missing,
   type NullIn,
   type Operand,
@@ -13,6 +15,9 @@ import {
   type TypeOf,
   type Widen,
 } from "../column.js";
+import type { Row } from "../row-types.js";
+
+const isSpace = (characters: unknown) => characters === undefined || characters === " ";
 
 type List = Column<readonly unknown[] | Missing>;
 /** A value that can be joined as text. */
@@ -23,7 +28,7 @@ export type Scalar = string | number | bigint | boolean | Date;
  *
  * @example lower(c.email)
  */
-export function lower<T extends string | Missing>(column: Column<T>): Result<string, T> {
+export function lower<T extends string | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("lower", [column]);
 }
 
@@ -32,7 +37,7 @@ export function lower<T extends string | Missing>(column: Column<T>): Result<str
  *
  * @example upper(c.country)
  */
-export function upper<T extends string | Missing>(column: Column<T>): Result<string, T> {
+export function upper<T extends string | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("upper", [column]);
 }
 
@@ -41,7 +46,7 @@ export function upper<T extends string | Missing>(column: Column<T>): Result<str
  *
  * @example length(c.name)
  */
-export function length<T extends string | readonly unknown[] | Missing>(column: Column<T>): Result<number, T> {
+export function length<T extends string | readonly unknown[] | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("length", [column]);
 }
 
@@ -52,9 +57,9 @@ export function length<T extends string | readonly unknown[] | Missing>(column: 
  * @example substring(c.zip, 1, 2)
  */
 export function substring<T extends string | Missing>(
-  column: Column<T>,
-  start: Operand<number>,
-  size?: Operand<number>,
+  column: ColumnOrName<T>,
+  start: Operand<number> | string,
+  size?: Operand<number> | string,
 ): Result<string, T> {
   return sparkFunction("substring", [column, start, size]);
 }
@@ -97,10 +102,10 @@ export function concatWs(
  * @example trim(c.name)
  */
 export function trim<T extends string | Missing>(
-  column: Column<T>,
-  characters: Operand<string> = " ",
+  column: ColumnOrName<T>,
+  characters?: Operand<string>,
 ): Result<string, T> {
-  return sparkFunction("trim", characters === " " ? [column] : [characters, column]);
+  return sparkFunction("trim", isSpace(characters) ? [column] : [characters, column]);
 }
 
 /**
@@ -109,7 +114,7 @@ export function trim<T extends string | Missing>(
  * @example lpad(c.zip, 5, "0")
  */
 export function lpad<T extends string | number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   size: Operand<number>,
   pad: Operand<string>,
 ): Result<string, T> {
@@ -121,7 +126,11 @@ export function lpad<T extends string | number | bigint | Missing>(
  *
  * @example translate(c.price, ",$", ".")
  */
-export function translate<T extends string | Missing>(column: Column<T>, from: string, to: string): Result<string, T> {
+export function translate<T extends string | Missing>(
+  column: ColumnOrName<T>,
+  from: string,
+  to: string,
+): Result<string, T> {
   return sparkFunction("translate", [column, from, to]);
 }
 
@@ -133,9 +142,9 @@ export function translate<T extends string | Missing>(column: Column<T>, from: s
  * @example split(c.tags, /[,;] ?/)
  */
 export function split<T extends string | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   regex: string | RegExp,
-  limit?: Operand<number>,
+  limit?: Operand<number> | string,
 ): Result<string[], T> {
   return sparkFunction("split", [column, regexText(regex), limit]);
 }
@@ -147,7 +156,7 @@ export function split<T extends string | Missing>(
  * @example regexpReplace(c.name, /(\w+), (\w+)/, "$2 $1")
  */
 export function regexpReplace<T extends string | Missing, O extends Textual>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   regex: string | RegExp,
   replacement: O,
 ): Result<string, T, O> {
@@ -161,7 +170,7 @@ export function regexpReplace<T extends string | Missing, O extends Textual>(
  * @example regexpExtract(c.title, /\((\d{4})\)/, 1)
  */
 export function regexpExtract<T extends string | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   regex: string | RegExp,
   group: number,
 ): Result<string, T> {
@@ -173,7 +182,7 @@ export function regexpExtract<T extends string | Missing>(
  *
  * @example initcap(c.name)
  */
-export function initcap<T extends string | Missing>(column: Column<T>): Result<string, T> {
+export function initcap<T extends string | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("initcap", [column]);
 }
 
@@ -182,7 +191,10 @@ export function initcap<T extends string | Missing>(column: Column<T>): Result<s
  *
  * @example sha2(c.email, 256)
  */
-export function sha2<T extends string | Uint8Array | Missing>(column: Column<T>, bits: 256 | 0): Result<string, T> {
+export function sha2<T extends string | Uint8Array | Missing>(
+  column: ColumnOrName<T>,
+  bits: 256 | 0,
+): Result<string, T> {
   return sparkFunction("sha2", [column, bits]);
 }
 
@@ -191,7 +203,9 @@ export function sha2<T extends string | Uint8Array | Missing>(column: Column<T>,
  *
  * @example hex(c.id)
  */
-export function hex<T extends string | number | bigint | Uint8Array | Missing>(column: Column<T>): Result<string, T> {
+export function hex<T extends string | number | bigint | Uint8Array | Missing>(
+  column: ColumnOrName<T>,
+): Result<string, T> {
   return sparkFunction("hex", [column]);
 }
 
@@ -200,7 +214,7 @@ export function hex<T extends string | number | bigint | Uint8Array | Missing>(c
  *
  * @example ascii(c.name)
  */
-export function ascii<T extends string | Missing>(column: Column<T>): Result<number, T> {
+export function ascii<T extends string | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("ascii", [column]);
 }
 
@@ -209,7 +223,7 @@ export function ascii<T extends string | Missing>(column: Column<T>): Result<num
  *
  * @example base64(c.name)
  */
-export function base64<T extends string | Uint8Array | Missing>(column: Column<T>): Result<string, T> {
+export function base64<T extends string | Uint8Array | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("base64", [column]);
 }
 
@@ -218,7 +232,7 @@ export function base64<T extends string | Uint8Array | Missing>(column: Column<T
  *
  * @example unbase64(base64(c.name))
  */
-export function unbase64<T extends string | Missing>(column: Column<T>): Result<Uint8Array, T> {
+export function unbase64<T extends string | Missing>(column: ColumnOrName<T>): Result<Uint8Array, T> {
   return sparkFunction("unbase64", [column]);
 }
 
@@ -227,7 +241,7 @@ export function unbase64<T extends string | Missing>(column: Column<T>): Result<
  *
  * @example unhex(c.color)
  */
-export function unhex(column: Column<string | Missing>): Column<Uint8Array | null> {
+export function unhex(column: ColumnOrName<string | Missing>): Column<Uint8Array | null> {
   return sparkFunction("unhex", [column]);
 }
 
@@ -236,7 +250,7 @@ export function unhex(column: Column<string | Missing>): Column<Uint8Array | nul
  *
  * @example encode(c.name, "UTF-8")
  */
-export function encode<T extends string | Missing>(column: Column<T>, charset: string): Result<Uint8Array, T> {
+export function encode<T extends string | Missing>(column: ColumnOrName<T>, charset: string): Result<Uint8Array, T> {
   return sparkFunction("encode", [column, charset]);
 }
 
@@ -245,7 +259,7 @@ export function encode<T extends string | Missing>(column: Column<T>, charset: s
  *
  * @example decode(encode(c.name, "UTF-8"), "UTF-8")
  */
-export function decode<T extends Uint8Array | Missing>(column: Column<T>, charset: string): Result<string, T> {
+export function decode<T extends Uint8Array | Missing>(column: ColumnOrName<T>, charset: string): Result<string, T> {
   return sparkFunction("decode", [column, charset]);
 }
 
@@ -254,7 +268,7 @@ export function decode<T extends Uint8Array | Missing>(column: Column<T>, charse
  *
  * @example octetLength(c.name)
  */
-export function octetLength<T extends string | Uint8Array | Missing>(column: Column<T>): Result<number, T> {
+export function octetLength<T extends string | Uint8Array | Missing>(column: ColumnOrName<T>): Result<number, T> {
   return sparkFunction("octet_length", [column]);
 }
 
@@ -263,7 +277,7 @@ export function octetLength<T extends string | Uint8Array | Missing>(column: Col
  *
  * @example md5(c.email)
  */
-export function md5<T extends string | Uint8Array | Missing>(column: Column<T>): Result<string, T> {
+export function md5<T extends string | Uint8Array | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("md5", [column]);
 }
 
@@ -272,7 +286,7 @@ export function md5<T extends string | Uint8Array | Missing>(column: Column<T>):
  *
  * @example sha1(c.email)
  */
-export function sha1<T extends string | Uint8Array | Missing>(column: Column<T>): Result<string, T> {
+export function sha1<T extends string | Uint8Array | Missing>(column: ColumnOrName<T>): Result<string, T> {
   return sparkFunction("sha1", [column]);
 }
 
@@ -282,7 +296,7 @@ export function sha1<T extends string | Uint8Array | Missing>(column: Column<T>)
  * @example formatNumber(c.total, 2)
  */
 export function formatNumber<T extends number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   places: number,
 ): Result<string, T> {
   return sparkFunction("format_number", [column, places]);
@@ -303,7 +317,10 @@ export function formatString(format: string, ...values: (Column<Scalar | Missing
  *
  * @example instr(c.email, "@")
  */
-export function instr<T extends string | Missing, O extends Textual>(column: Column<T>, part: O): Result<number, T, O> {
+export function instr<T extends string | Missing, O extends Textual>(
+  column: ColumnOrName<T>,
+  part: O,
+): Result<number, T, O> {
   return sparkFunction("instr", [column, part]);
 }
 
@@ -314,7 +331,7 @@ export function instr<T extends string | Missing, O extends Textual>(column: Col
  */
 export function locate<T extends string | Missing, O extends Textual>(
   part: O,
-  column: Column<T>,
+  column: ColumnOrName<T>,
   start?: Operand<number>,
 ): Result<number, T, O> {
   return sparkFunction("locate", [part, column, start]);
@@ -326,7 +343,7 @@ export function locate<T extends string | Missing, O extends Textual>(
  * @example levenshtein(c.name, "Ada")
  */
 export function levenshtein<T extends string | Missing, O extends Textual>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   other: O,
 ): Result<number, T, O> {
   return sparkFunction("levenshtein", [column, other]);
@@ -338,10 +355,10 @@ export function levenshtein<T extends string | Missing, O extends Textual>(
  * @example ltrim(c.name)
  */
 export function ltrim<T extends string | Missing>(
-  column: Column<T>,
-  characters: Operand<string> = " ",
+  column: ColumnOrName<T>,
+  characters?: Operand<string>,
 ): Result<string, T> {
-  return sparkFunction("ltrim", characters === " " ? [column] : [characters, column]);
+  return sparkFunction("ltrim", isSpace(characters) ? [column] : [characters, column]);
 }
 
 /**
@@ -350,10 +367,10 @@ export function ltrim<T extends string | Missing>(
  * @example rtrim(c.name)
  */
 export function rtrim<T extends string | Missing>(
-  column: Column<T>,
-  characters: Operand<string> = " ",
+  column: ColumnOrName<T>,
+  characters?: Operand<string>,
 ): Result<string, T> {
-  return sparkFunction("rtrim", characters === " " ? [column] : [characters, column]);
+  return sparkFunction("rtrim", isSpace(characters) ? [column] : [characters, column]);
 }
 
 /**
@@ -362,7 +379,7 @@ export function rtrim<T extends string | Missing>(
  * @example rpad(c.name, 10, ".")
  */
 export function rpad<T extends string | number | bigint | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   size: Operand<number>,
   pad: Operand<string>,
 ): Result<string, T> {
@@ -374,7 +391,10 @@ export function rpad<T extends string | number | bigint | Missing>(
  *
  * @example repeat(c.name, 2)
  */
-export function repeat<T extends string | Missing>(column: Column<T>, count: Operand<number>): Result<string, T> {
+export function repeat<T extends string | Missing>(
+  column: ColumnOrName<T>,
+  count: Operand<number> | string,
+): Result<string, T> {
   return sparkFunction("repeat", [column, count]);
 }
 
@@ -383,7 +403,9 @@ export function repeat<T extends string | Missing>(column: Column<T>, count: Ope
  *
  * @example reverse(c.name)
  */
-export function reverse<T extends string | readonly unknown[] | Missing>(column: Column<T>): Column<Widen<T>> {
+export function reverse<T extends string | readonly unknown[] | Missing = Row[string]>(
+  column: ColumnOrName<T>,
+): Column<Widen<T>> {
   return sparkFunction("reverse", [column]);
 }
 
@@ -393,10 +415,10 @@ export function reverse<T extends string | readonly unknown[] | Missing>(column:
  * @example overlay(c.email, "***", 2)
  */
 export function overlay<T extends string | Missing, O extends Textual>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   replacement: O,
-  start: Operand<number>,
-  size?: Operand<number>,
+  start: Operand<number> | string,
+  size?: Operand<number> | string,
 ): Result<string, T, O> {
   return sparkFunction("overlay", [column, replacement, start, size]);
 }
@@ -408,7 +430,7 @@ export function overlay<T extends string | Missing, O extends Textual>(
  * @example substringIndex(c.email, "@", -1)
  */
 export function substringIndex<T extends string | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   separator: string,
   count: Operand<number>,
 ): Result<string, T> {
@@ -422,9 +444,9 @@ export function substringIndex<T extends string | Missing>(
  * @example splitPart(c.path, "/", 2)
  */
 export function splitPart<T extends string | Missing>(
-  column: Column<T>,
+  column: ColumnOrName<T>,
   separator: Operand<string>,
-  position: Operand<number>,
+  position: Operand<number> | string,
 ): Result<string, T> {
   return sparkFunction("split_part", [column, separator, position]);
 }
@@ -435,11 +457,11 @@ export function splitPart<T extends string | Missing>(
  * @example regexpExtractAll(c.title, /#(\w+)/)
  */
 export function regexpExtractAll<T extends string | Missing>(
-  column: Column<T>,
-  regex: string | RegExp,
+  column: ColumnOrName<T>,
+  regex: string | RegExp | Column<string>,
   group?: number,
 ): Result<string[], T> {
-  return sparkFunction("regexp_extract_all", [column, regexText(regex), group]);
+  return sparkFunction("regexp_extract_all", [column, regexText(literalOf(regex) as string), group]);
 }
 
 /**
@@ -447,7 +469,10 @@ export function regexpExtractAll<T extends string | Missing>(
  *
  * @example left(c.name, 2)
  */
-export function left<T extends string | Missing>(column: Column<T>, count: Operand<number>): Result<string, T> {
+export function left<T extends string | Missing>(
+  column: ColumnOrName<T>,
+  count: Operand<number> | string,
+): Result<string, T> {
   return sparkFunction("left", [column, count]);
 }
 
@@ -456,6 +481,33 @@ export function left<T extends string | Missing>(column: Column<T>, count: Opera
  *
  * @example right(c.name, 2)
  */
-export function right<T extends string | Missing>(column: Column<T>, count: Operand<number>): Result<string, T> {
+export function right<T extends string | Missing>(
+  column: ColumnOrName<T>,
+  count: Operand<number> | string,
+): Result<string, T> {
   return sparkFunction("right", [column, count]);
+}
+
+/**
+ * Like `Column.endsWith`, but a string is the name of a column, as in PySpark.
+ *
+ * @example endswith(c.email, lit(".org"))
+ */
+export function endswith(
+  column: ColumnOrName<string | Missing>,
+  end: ColumnOrName<string | Missing>,
+): Column<boolean | null> {
+  return sparkFunction("endswith", [column, end], { kind: "condition" });
+}
+
+/**
+ * Counts the matches of a regular expression, which is written as for `split`.
+ *
+ * @example regexpCount(c.title, /\d+/)
+ */
+export function regexpCount<T extends string | Missing>(
+  column: ColumnOrName<T>,
+  regex: string | RegExp | Column<string>,
+): Result<number, T> {
+  return sparkFunction("regexp_count", [column, regexText(literalOf(regex) as string)]);
 }

@@ -2,13 +2,14 @@ import { checkOptions } from "volley/extend";
 import { testsForNull } from "../../execution/null-defaults.js";
 import { FunctionDefinition } from "../../execution/user-function.js";
 import { invalidArgument, requireNames } from "../arguments.js";
-import { Column, expressionOf, type Missing, type Operand } from "../column.js";
+import { Column, expressionOf, type Missing, type Operand, withNames } from "../column.js";
 import type { ValueOf } from "../row-types.js";
 
-/** A user-defined function. Call it with columns, or pass it to `session.udf.register` to call it from SQL text. */
+/** A user-defined function. Call it with columns or their names, or pass it to `session.udf.register` to call it from SQL text. */
 export type Udf<Args extends readonly string[] = readonly string[], Returns extends string = string> = (
   ...operands: {
     [K in keyof Args]:
+      | string
       | Operand<ValueOf<Args[K]> | null>
       | Column<ValueOf<Args[K]> | Missing | (ValueOf<Args[K]> extends number ? bigint : never)>;
   }
@@ -54,7 +55,7 @@ export function udf<const Args extends readonly string[], Returns extends string
     },
   );
   const apply = (...operands: unknown[]) =>
-    new Column({ kind: "udf", definition, operands: operands.map(expressionOf) });
+    new Column({ kind: "udf", definition, operands: withNames(operands, () => true).map(expressionOf) });
   definitions.set(apply, definition);
   return apply as Udf<Args, Returns>;
 }

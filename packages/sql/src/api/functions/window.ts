@@ -2,7 +2,9 @@
 
 import { checkOptions } from "volley/extend";
 import { requireInteger } from "volley/internal";
-import { type Column, type Comparable, requireColumn, sparkFunction } from "../column.js";
+import type { ColumnOrName } from "../column.js";
+import { type Column, type Comparable, sparkFunction } from "../column.js";
+import type { Row } from "../row-types.js";
 import { flag, lit, ofValues } from "./general.js";
 
 /**
@@ -32,13 +34,13 @@ export function denseRank(): Column<number> {
 }
 
 /** Returns the value `offset` rows earlier in the window partition, or else `fallback`. Call `over` on the result. */
-export function lag<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lag", [requireColumn(column, "lag"), offset, fallback]);
+export function lag<T = Row[string]>(column: ColumnOrName<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
+  return ofValues("lag", [column, offset, fallback]);
 }
 
 /** Returns the value `offset` rows later in the window partition, or else `fallback`. Call `over` on the result. */
-export function lead<T>(column: Column<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
-  return ofValues("lead", [requireColumn(column, "lead"), offset, fallback]);
+export function lead<T = Row[string]>(column: ColumnOrName<T>, offset = 1, fallback?: Comparable<T>): Column<T | null> {
+  return ofValues("lead", [column, offset, fallback]);
 }
 
 /**
@@ -74,16 +76,12 @@ export function percentRank(): Column<number> {
  *
  * @example nthValue(c.total, 2).over(Window.partitionBy(c.country).orderBy(c.total))
  */
-export function nthValue<T>(
-  column: Column<T>,
+export function nthValue<T = Row[string]>(
+  column: ColumnOrName<T>,
   position: number,
   options: { readonly ignoreNulls?: boolean | undefined } = {},
 ): Column<T | null> {
   checkOptions(options, "nthValue", ["ignoreNulls"]);
   requireInteger(position, "nthValue", "the position", 1);
-  return ofValues("nth_value", [
-    requireColumn(column, "nthValue"),
-    position,
-    flag(options.ignoreNulls ?? false, "nthValue", "ignoreNulls"),
-  ]);
+  return ofValues("nth_value", [column, position, flag(options.ignoreNulls ?? false, "nthValue", "ignoreNulls")]);
 }

@@ -33,6 +33,10 @@ function parseByKeyword(cursor: Cursor, commonTables: string): Statement {
   if (cursor.accept("create")) return parseCreate(cursor);
   if (cursor.accept("drop")) return parseDrop(cursor);
   if (cursor.accept("alter table")) return parseAlter(cursor);
+  if (cursor.accept("cache")) return parseCache(cursor);
+  if (cursor.accept("uncache table"))
+    return { kind: "uncache", ifExists: cursor.accept("if exists"), name: cursor.name() };
+  if (cursor.accept("refresh table")) return { kind: "refresh", name: cursor.name() };
   if (cursor.accept("optimize")) return { kind: "optimize", name: cursor.name() };
   if (cursor.accept("vacuum")) return parseVacuum(cursor);
   if (cursor.accept("use catalog"))
@@ -48,6 +52,14 @@ function parseSetting(cursor: Cursor): Statement {
   cursor.expect("=");
   const isQuoted = cursor.next?.kind === "string" || cursor.next?.kind === "name";
   return { kind: "set", key, value: isQuoted ? cursor.take("a value", "string", "name").text : cursor.textUntil() };
+}
+
+function parseCache(cursor: Cursor): Statement {
+  const isLazy = cursor.accept("lazy");
+  cursor.expect("table");
+  const name = cursor.name();
+  const hasQuery = cursor.accept("as") || cursor.sees(...QUERY_STARTS);
+  return { kind: "cache", name, isLazy, query: hasQuery ? cursor.textUntil() : undefined };
 }
 
 function parseVacuum(cursor: Cursor): Statement {

@@ -9,6 +9,7 @@ import { DeltaTable, qualifiersOf } from "../delta-table.js";
 import { DeltaMergeBuilder } from "../merge-builder.js";
 import { RuntimeConfig } from "../runtime-config.js";
 import { textExpression } from "../table-expressions.js";
+import { cacheTable, uncacheTable } from "./run-caching.js";
 import {
   callOf,
   createDatabase,
@@ -51,6 +52,11 @@ export async function runStatement(execution: Execution, statement: Statement): 
     case "set":
       new RuntimeConfig(session).set(statement.key, statement.value);
       return undefined;
+    case "cache":
+      return cacheTable(execution, statement);
+    case "uncache":
+    case "refresh":
+      return uncacheTable(execution, statement);
     case "createView":
       return createView(execution, statement);
     case "createTable":

@@ -49,6 +49,9 @@ interface Statements {
   addConstraint: { name: Name; constraint: string; condition: string };
   dropConstraint: { name: Name; constraint: string; ifExists: boolean };
   setProperties: { name: Name; properties: Readonly<Record<string, string>> };
+  cache: { name: Name; isLazy: boolean; query: string | undefined };
+  uncache: { name: Name; ifExists: boolean };
+  refresh: { name: Name };
   optimize: { name: Name };
   vacuum: { name: Name; retainHours: number | undefined; dryRun: boolean };
 }

@@ -4,7 +4,7 @@ import { TASK_INDEX } from "../../base/sql-text.js";
 import { namesOf, type ScanNode } from "../../logical/nodes.js";
 import type { PlanContext } from "../context.js";
 import { createStage, hashStage, readStage } from "../exchanges.js";
-import type { Relation, ScanSource } from "../physical.js";
+import { type Relation, type ScanSource, taskCount } from "../physical.js";
 import { planAs, positionalNames, wrap } from "../relations.js";
 
 export function planScan(node: ScanNode, context: PlanContext): Relation {
@@ -48,6 +48,14 @@ function planRepartition(node: ScanNode, source: ScanSource & { kind: "repartiti
     );
     const hashedBy = keys.map((key) => namesOf(node.bindings.filter(({ index }) => index === key)));
     return readStage(stage, context, { renamed, hashedBy });
+  }
+  if (source.coalesces) {
+    const tasks = Math.max(1, taskCount(input));
+    const fewer = Math.min(count, tasks);
+    const partition = `getvariable('${TASK_INDEX}') * ${fewer} // ${tasks}`;
+    return readStage(createStage(input, { kind: "shuffle", partition, count: fewer, label: "coalesce" }), context, {
+      renamed,
+    });
   }
   // Each task starts at its own partition, so that many small tasks do not all fill the first one. A random start would
   // give `rand(seed)` other rows in each action.

@@ -115,6 +115,9 @@ export const AGGREGATE_FUNCTIONS = {
   // DuckDB's estimate is often off by more than Spark's 5%. The exact count is within every bound.
   approx_count_distinct: call("value deviation?", EXACT, (clauses, x) => countDistinct(clauses, x)),
   avg: AVERAGE,
+  // Streams can merge `min` and `max`, which order false first.
+  bool_and: aggregate("boolean", EXACT, ({ call }, test) => call("min", `CAST(${test} AS BOOLEAN)`)),
+  bool_or: aggregate("boolean", EXACT, ({ call }, test) => call("max", `CAST(${test} AS BOOLEAN)`)),
   collect_list: aggregate("value", UNSTABLE, ({ call }, x) => withoutNulls(call("list", x))),
   collect_set: call("value", UNSTABLE, ({ call, apply }, x) =>
     withoutNulls(call("list", `DISTINCT ${apply("distinct_key", x)}`)),

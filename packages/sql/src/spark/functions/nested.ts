@@ -104,6 +104,13 @@ function slice(value: Operand, position: Operand, size: Operand): string {
 
 export const NESTED_FUNCTIONS = {
   array: entry("number... | text...", listOf),
+  array_append: entry("integers days | texts part | doubles number", (list, value) =>
+    once(
+      [searchedList(list, value), searchedItem(value, list)],
+      (items, x) => `CASE WHEN ${items} IS NOT NULL THEN list_append(${items}, ${x}) END`,
+    ),
+  ),
+  array_compact: entry("list", (list) => keptItems(list, isPresent)),
   array_contains: entry("integers count | texts part", arrayContains),
   array_distinct: entry("list", distinct),
   array_except: ofLists((first, second) =>
@@ -120,6 +127,7 @@ export const NESTED_FUNCTIONS = {
   array_repeat: entry("value count", (value, times) =>
     once([value.sql, asInteger(times)], (x, count) => eachItem(`range(${count})`, () => x)),
   ),
+  array_size: entry("list", (list) => integer(`len(${list})`)),
   array_sort: entry("list", (list) => sortedList(list, "'ASC', 'NULLS LAST'")),
   array_union: ofLists((first, second) => distinct(`list_concat(${first}, ${second})`)),
   arrays_overlap: ofLists(overlap),
@@ -149,6 +157,7 @@ export const NESTED_FUNCTIONS = {
       mapFromEntries(`list_concat(${maps.map((map) => `map_entries(${map})`).join(", ")})`),
     ),
   ),
+  map_contains_key: native("map_contains", "map key"),
   map_entries: native("map_entries", "map"),
   map_from_arrays: entry("keys keys", (keys, values) => unlessNull([keys, values], sortedMap)),
   map_from_entries: entry("entries", (value) =>
@@ -165,4 +174,5 @@ export const NESTED_FUNCTIONS = {
     sortedList(list, isTrue(isAscending, true) ? ASCENDING : DESCENDING),
   ),
   to_json: entry("list | map | entries", ({ sql, type }) => jsonText(sql, type)),
+  try_element_at: entry("list count | map key", element),
 } satisfies Record<string, SparkFunction>;

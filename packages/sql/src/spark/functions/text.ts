@@ -264,6 +264,9 @@ export const TEXT_FUNCTIONS = {
   md5: entry("text | bytes", (x) => `md5(${asBytes(x)})`),
   octet_length: entry("text | bytes | number", (x) => integer(`octet_length(${asBytes(x)})`)),
   overlay: entry("text part count count?", overlay),
+  regexp_count: entry("text regex", (text, regex) => integer(`len(regexp_extract_all(${text}, ${regex}))`), {
+    constant: REGEX,
+  }),
   regexp_extract: entry("text regex group?", regexpExtract, {
     constant: REGEX,
   }),

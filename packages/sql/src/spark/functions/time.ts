@@ -204,6 +204,13 @@ function periodUnit(written: string): string[] {
 }
 
 /** Spark drops what a double has below a microsecond. */
+function makeTimestamp(...operands: Operand[]): string {
+  const [seconds, zone] = operands.slice(5);
+  const local = `make_timestamp(${operands.slice(0, 5).map(asInteger).join(", ")}, CAST(${seconds} AS DOUBLE))`;
+  if (zone === undefined) return once([local], instantAt);
+  return inZone(new Operand(`make_timestamptz(epoch_us(${local}))`, INSTANT), zone, "to");
+}
+
 function timestampSeconds(seconds: Operand): string {
   const microseconds = isFloat(seconds.type)
     ? once([`CAST(${seconds} AS DOUBLE)`], (x) => `CASE WHEN isfinite(${x}) THEN CAST(trunc(${x} * 1e6) AS BIGINT) END`)
@@ -253,12 +260,14 @@ export const TIME_FUNCTIONS = {
   hour: entry("time", ofTime("hour")),
   last_day: entry("time", (x) => `last_day(${asDate(x)})`),
   make_date: entry("year count count", (...parts) => `make_date(${parts.map(asInteger).join(", ")})`),
+  make_timestamp: entry("year count count count count count zone?", makeTimestamp),
   minute: entry("time", ofTime("minute")),
   month: entry("time", ofDate("month")),
   months_between: entry("time time flag?", monthsBetween),
   next_day: entry("time weekday", nextDay, { constant: { index: 1, convert: weekdayNumber } }),
   quarter: entry("time", ofDate("quarter")),
   second: entry("time", ofTime("second")),
+  timestamp_millis: entry("integer", (millis) => `make_timestamptz(CAST(${millis} AS BIGINT) * 1000)`),
   timestamp_seconds: entry("seconds", timestampSeconds),
   to_date: parsing("DATE", { instead: "tryToDate" }),
   to_timestamp: parsing("TIMESTAMPTZ", { instead: "tryToTimestamp" }),
@@ -268,10 +277,15 @@ export const TIME_FUNCTIONS = {
   }),
   try_to_date: parsing("DATE", "null"),
   try_to_timestamp: parsing("TIMESTAMPTZ", "null"),
+  unix_micros: entry("instant", (x) => `epoch_us(${asInstant(x)})`),
+  unix_millis: entry("instant", (x) =>
+    once([`epoch_us(${asInstant(x)})`], (micros) => `((${micros} - (${micros} % 1000 + 1000) % 1000) // 1000)`),
+  ),
   unix_timestamp: entry("dated? parsing?", unixTimestamp, {
     constant: PARSING,
     traits: (count) => (count === 0 ? ["clock"] : []),
   }),
+  weekday: entry("time", (x) => integer(`isodow(${asDate(x)}) - 1`)),
   weekofyear: entry("time", ofDate("weekofyear")),
   year: entry("time", ofDate("year")),
 } satisfies Record<string, SparkFunction>;

@@ -20,6 +20,7 @@ export const VALUE_FUNCTIONS = {
   if: entry("boolean number number", caseOf),
   ifnull: entry("number number", coalesce),
   int: castFunction("int"),
+  isnotnull: entry("value", (x) => `(${x} IS NOT NULL)`),
   isnull: entry("value", (x) => `(${x} IS NULL)`),
   least: entry("number number number... | text text text...", extreme("least")),
   nullif: entry("number number | text text", (value, other) =>

@@ -48,6 +48,21 @@ export function parseSchemaType(text: string, method: string, openings: readonly
   }
 }
 
+/** Parses a type such as `array<int>`. Returns undefined for a name that only DuckDB has, such as `int[]` or `uuid`. */
+export function sparkType(text: string): TableType | undefined {
+  const isNested = /^\s*(array|map|struct)\s*</i.test(text);
+  try {
+    const cursor = new Cursor(text, tokenize([text]));
+    const { type } = parseColumnAfter("", cursor);
+    cursor.end();
+    return type;
+  } catch (error) {
+    if (!VolleyError.is(error)) throw error;
+    if (isNested) throw new VolleyError("SQL_ANALYSIS", `'${text}' is not a type: ${error.message}`);
+    return undefined;
+  }
+}
+
 export function parseColumn(cursor: Cursor): TableField {
   if (cursor.sees("constraint", "primary key", "foreign key")) throw cursor.unsupported();
   const [name = "", field] = cursor.name();

@@ -16,8 +16,11 @@ import { toRe2 } from "../regex.js";
 import { SYNONYMS } from "../synonyms.js";
 import { VALUE_MARK } from "../templates.js";
 import { misplacedId, unsupported } from "../unsupported.js";
+import { isLambdaFunction, LambdaCalls } from "./lambda-calls.js";
+import { sparkType } from "./parse-columns.js";
 import { typed } from "./placeholders.js";
 import { isReservedName, trimCall, withFinalOrder, withoutRepeatedKeys } from "./spellings.js";
+import { stackedColumns, takeNames } from "./stack.js";
 import { is, splitAtCommas, type Token, tokenize, words } from "./tokens.js";
 
 export interface SparkText {
@@ -53,8 +56,8 @@ interface Term {
   readonly columnName?: string | undefined;
   /** Whether it is an operand that directly follows FROM or JOIN. */
   readonly isTable?: boolean;
-  /** Whether it is `posexplode`, whose SQL is two items of a select list. */
-  readonly hasPosition?: boolean;
+  /** The name of a generator whose SQL is several items of a select list. */
+  readonly severalItemsOf?: string;
 }
 
 type Constant = NonNullable<SparkFunction["constant"]>;
@@ -83,8 +86,6 @@ const NUMBER_SUFFIXES: Readonly<Record<string, string>> = {
   f: "FLOAT",
   d: "DOUBLE",
 };
-const CAST_TYPE =
-  /^(boolean|byte|tinyint|short|smallint|int|integer|long|bigint|float|real|double|string|binary|date|timestamp(_[ln]tz)?|(dec|decimal|numeric)(\(\d+(,\d+)?\))?|varchar\(\d+\))$/;
 
 /** @throws SQL_UNSUPPORTED outside the subset, SQL_PARSE, SQL_ANALYSIS for a missing parameter, or INVALID_ARGUMENT */
 export function translate(text: SparkText): Translation {
@@ -92,10 +93,12 @@ export function translate(text: SparkText): Translation {
 }
 
 /** The functions whose operands have a syntax of their own. */
-const SPECIAL_FUNCTIONS = words("cast try_cast struct named_struct range");
+const SPECIAL_FUNCTIONS = words("cast try_cast struct named_struct range stack");
 
 export function isSparkFunction(name: string): boolean {
-  return Object.hasOwn(SPARK_FUNCTIONS, name) || SYNONYMS.has(name) || SPECIAL_FUNCTIONS.has(name);
+  return (
+    Object.hasOwn(SPARK_FUNCTIONS, name) || SYNONYMS.has(name) || SPECIAL_FUNCTIONS.has(name) || isLambdaFunction(name)
+  );
 }
 
 class Translator {
@@ -104,6 +107,7 @@ class Translator {
   /** The number of generators in the current SELECT. */
   #generators = 0;
   #hasWindow = false;
+  readonly #lambdas = new LambdaCalls((tokens) => this.#argument(tokens));
 
   constructor(text: SparkText) {
     this.#text = text;
@@ -146,7 +150,8 @@ class Translator {
     const token = rest[0] as Token;
     const word = token.text.toLowerCase();
     if (token.kind === "symbol") return symbolTerm(rest.shift() as Token);
-    if (token.kind !== "word" || previous?.keyword === ".") return this.#operand(rest, previous);
+    if (token.kind !== "word" || previous?.keyword === "." || this.#lambdas.parameter(token) !== undefined)
+      return this.#operand(rest, previous);
     if (isReservedName(rest, previous === undefined ? "" : previous.keyword)) {
       rest[0] = { ...token, kind: "name" };
       return this.#operand(rest, previous);
@@ -154,8 +159,11 @@ class Translator {
     refuseUnknownClause(rest);
     const ofSpark = this.#sparkOnlyTerm(rest, previous);
     if (ofSpark !== undefined) return ofSpark;
-    if (!KEYWORDS.has(word) || (is(token, "rlike", "regexp") && rest[1]?.kind === "("))
-      return this.#operand(rest, previous);
+    const isCall =
+      word === "exists"
+        ? rest[1]?.children.some((child) => is(child, "->"))
+        : is(token, "rlike", "regexp") && rest[1]?.kind === "(";
+    if (!KEYWORDS.has(word) || isCall) return this.#operand(rest, previous);
     if (word === "regexp") throw unsupported("the function regexp");
     if (word === "select") {
       this.#generators = 0;
@@ -234,7 +242,7 @@ class Translator {
       return { sql: `${this.#name(token, true)}(${this.#sequence(next.children)})` };
     }
     if (token.kind === "value" || token.kind === "parameter") return { sql: this.#value(token) };
-    return { sql: this.#typedLiteral(token, rest) ?? this.#name(token, false) };
+    return { sql: this.#typedLiteral(token, rest) ?? this.#lambdas.parameter(token) ?? this.#name(token, false) };
   }
 
   /** Translates a constant such as `DATE '2024-01-31'`, whose string starts `rest`. */
@@ -295,7 +303,7 @@ class Translator {
   }
 
   #cast(sql: string, type: string, isTry: boolean): string {
-    if (!CAST_TYPE.test(type.toLowerCase())) throw unsupported(`a cast to ${type}`);
+    if (!/^varchar\(\d+\)$/i.test(type) && sparkType(type) === undefined) throw unsupported(`a cast to ${type}`);
     return typed(isTry ? "try_cast" : "cast", sql, quoteString(type));
   }
 
@@ -321,13 +329,18 @@ class Translator {
       const advice = 'Add it to the view, as in withColumn("file", () => inputFileName()), or use selectExpr';
       throw unsupported("input_file_name in a query", advice);
     }
+    if (isLambdaFunction(name)) return { sql: this.#lambdas.call(name, items), columnName };
+    if (name === "stack") {
+      this.#countGenerator();
+      return { sql: this.#stack(items, takeNames(rest)), severalItemsOf: name };
+    }
     if (name === "struct" || name === "named_struct") return { sql: this.#struct(name, items), columnName };
     if (name === "cast" || name === "try_cast") return this.#castCall(name, children, columnName);
 
     const { sql, entry, operands } = this.#callOfEntry(name, items, rest);
     if (entry.position !== undefined) {
       const position = entry.position(typed("repeated_list", ...operands));
-      return { sql: `${position} AS pos, ${sql}`, columnName: "col", hasPosition: true };
+      return { sql: `${position} AS pos, ${sql}`, columnName: "col", severalItemsOf: "posexplode" };
     }
     if (entry.kind === "generator") return { sql, columnName: "col" };
     // DuckDB names a column after its SQL, which is of no use if that is generated.
@@ -335,11 +348,23 @@ class Translator {
     return { sql, columnName: isGenerated ? columnName : undefined };
   }
 
+  /** Returns an item of a select list for each column. DuckDB returns their elements side by side. */
+  #stack(items: readonly Token[][], names: readonly string[] | undefined): string {
+    const columns = stackedColumns(items, names).map(([name, values]) => {
+      const list = typed("array", ...values.map((value) => (value === undefined ? "NULL" : this.#argument(value))));
+      return `unnest(${list}) AS ${quoteName(name)}`;
+    });
+    return columns.join(", ");
+  }
+
   #castCall(name: string, children: readonly Token[], columnName: string): Term {
     const as = children.findLastIndex((child) => is(child, "as"));
     if (as < 1) throw new VolleyError("SQL_PARSE", `${name} needs a value, AS and a type`);
     const value = children.slice(0, as);
-    const type = sourceOf(children.slice(as + 1)).replaceAll(" ", "");
+    const quoted = children
+      .slice(as + 1)
+      .map((token) => (token.kind === "name" ? { ...token, text: `\`${token.text.replaceAll("`", "``")}\`` } : token));
+    const type = sourceOf(quoted).replace(/(?<=,) /g, "");
     const sql = this.#cast(this.#argument(value), type, name === "try_cast");
     return { sql, columnName: columnIn(value) ?? columnName };
   }
@@ -441,10 +466,8 @@ class Translator {
   #lateralView(rest: Token[]): Term {
     const isOuter = is(rest[2], "outer");
     const [generator, list] = rest.splice(0, isOuter ? 5 : 4).slice(-2);
-    if (!is(generator, "explode", "explode_outer") || list?.kind !== "(")
+    if (!is(generator, "explode", "explode_outer", "stack") || list?.kind !== "(")
       throw unsupported(`LATERAL VIEW ${generator?.text}`);
-    const name = isOuter || is(generator, "explode_outer") ? "explode_outer" : "explode";
-    const call = writeCall(name, this.#function(name, splitAtCommas(list.children)).operands);
     const takeName = () => {
       const [next] = rest;
       const isName = next?.kind === "name" || (next?.kind === "word" && !KEYWORDS.has(next.text.toLowerCase()));
@@ -452,6 +475,20 @@ class Translator {
     };
     const table = takeName();
     if (is(rest[0], "as")) rest.shift();
+    if (is(generator, "stack")) {
+      const names = rest.splice(0, 1);
+      while (is(rest[0], ",")) names.push(...rest.splice(0, 2).slice(1));
+      const items = this.#stack(
+        splitAtCommas(list.children),
+        names.map(({ text }) => text),
+      );
+      return {
+        sql: `CROSS JOIN (SELECT ${items})${table === undefined ? "" : ` AS ${table}`}`,
+        keyword: "lateral view",
+      };
+    }
+    const name = isOuter || is(generator, "explode_outer") ? "explode_outer" : "explode";
+    const call = writeCall(name, this.#function(name, splitAtCommas(list.children)).operands);
     const column = takeName() ?? "col";
     if (is(rest[0], ",")) throw unsupported("LATERAL VIEW with several columns");
     return { sql: `CROSS JOIN ${call} AS ${table ?? column}(${column})`, keyword: "lateral view" };
@@ -595,18 +632,21 @@ function numberLiteral(text: string): string {
 /** In FROM, the two items would be two tables, and each position would be joined with each element. */
 function refusePositionsInFrom(terms: readonly Term[]): void {
   let isInFrom = false;
-  for (const [index, { keyword, hasPosition }] of terms.entries()) {
+  for (const [index, { keyword, severalItemsOf }] of terms.entries()) {
     if (keyword === "select") isInFrom = false;
     if (keyword === "join" || (keyword === "from" && terms[index - 1]?.keyword !== "distinct")) isInFrom = true;
-    if (isInFrom && hasPosition)
-      throw new VolleyError("SQL_UNSUPPORTED", "posexplode cannot be a table in FROM. Call it in the select list");
+    if (isInFrom && severalItemsOf)
+      throw new VolleyError(
+        "SQL_UNSUPPORTED",
+        `${severalItemsOf} cannot be a table in FROM. Call it in the select list`,
+      );
   }
 }
 
 function symbolTerm({ text }: Token): Term {
   const symbol = text.toLowerCase();
   const sql = SYMBOLS.has(symbol) ? symbol : REPLACED_SYMBOLS[symbol];
-  if (sql === undefined) throw unsupported(symbol === "->" ? "a lambda" : `the operator ${symbol}`);
+  if (sql === undefined) throw unsupported(symbol === "->" ? "a lambda in this place" : `the operator ${symbol}`);
   return { sql, keyword: sql.toLowerCase() };
 }
 
