@@ -206,6 +206,44 @@ describe.each(Object.entries({ auto, always }))("%s", (name, session) => {
     expect(warnings).toEqual([expect.stringContaining(ignored)]);
   });
 
+  it.each([
+    ["top", "1 total", '2 " Total"', "total"],
+    ["nested", "[{total: 1}] s", '[{" Total": 2}] s', "s"],
+  ])("does not divide values between names that differ only by spaces: %s", async (level, first, second, column) => {
+    const path = pathOf(`spaces-${level}-${name}`);
+    mkdirSync(path);
+    await duckDb.run(`COPY (SELECT 1 id, ${first}) TO '${path}/0.parquet';
+      COPY (SELECT 2 id, ${second}) TO '${path}/1.parquet'`);
+    for (const mergeSchema of [false, true]) {
+      const frame = session.read.parquet(path, { mergeSchema });
+      for (const query of [frame, frame.select(column)]) {
+        const { message } = await errorOf(query.collect());
+        expect(message).toContain('Rename it to "total"');
+        expect(message).not.toContain("mergeSchema");
+      }
+      expect(await frame.select("id").orderBy("id").collect()).toEqual([{ id: 1 }, { id: 2 }]);
+    }
+  });
+
+  it("warns of an optional field whose column has other spaces", async () => {
+    const path = pathOf(`optional-${name}.parquet`);
+    await duckDb.run(`COPY (SELECT 1 id, 2 " ${name}") TO '${path}'`);
+    const warnings = warningsOf(vc);
+    await session.read.parquet(path, { schema: z.object({ id: z.int(), [name]: z.int().optional() }) }).collect();
+    expect(warnings).toEqual([expect.stringContaining(`column is named " ${name}"`)]);
+  });
+
+  it("merges files that all have two names that differ only by spaces", async () => {
+    const path = pathOf(`both-${name}`);
+    mkdirSync(path);
+    await duckDb.run(`COPY (SELECT 1 ab, 2 "a b") TO '${path}/0.parquet';
+      COPY (SELECT 3 "a b", 4 ab, 5 c) TO '${path}/1.parquet'`);
+    expect(await session.read.parquet(path, { mergeSchema: true }).orderBy("ab").collect()).toEqual([
+      { ab: 1, "a b": 2, c: null },
+      { ab: 4, "a b": 3, c: 5 },
+    ]);
+  });
+
   it("carries VARIANT values through scans, exchanges and caches", async () => {
     const path = pathOf(`variants-${name}`);
     mkdirSync(path);

@@ -42,7 +42,7 @@ export function selectColumns<R>(
   let available = [...inFile, ...directories.filter(({ name }) => !stored.some((column) => column.name === name))];
   if (columns !== undefined) available = columns.map(columnFinder(path, available));
   const fields = type?.kind === "struct" ? type.fields : [];
-  warnOfOtherCase(fields, available);
+  warnOfSimilarColumns(fields, available);
   const keepsOthers = type?.kind !== "struct" || type.otherFields !== undefined;
   const declaredNames = new Set(fields.map(({ name }) => name));
   const availableNames = new Set(available.map(({ name }) => name));
@@ -54,15 +54,16 @@ export function selectColumns<R>(
 }
 
 /** A missing field that is not optional is an error. An optional one would just lose the values of its column. */
-function warnOfOtherCase(fields: StructType["fields"], columns: readonly ColumnInfo[]): void {
+function warnOfSimilarColumns(fields: StructType["fields"], columns: readonly ColumnInfo[]): void {
   const names = new Set(columns.map(({ name }) => name));
+  const folded = (name: string) => name.replace(/\s/g, "").toLowerCase();
   for (const { name, type } of fields) {
     if (type.isOptional !== true || names.has(name)) continue;
-    const other = columns.find((column) => column.name.toLowerCase() === name.toLowerCase());
+    const other = columns.find((column) => folded(column.name) === folded(name));
     if (other === undefined || fields.some((field) => field.name === other.name)) continue;
     warnOnce(
       "FIELD_NOT_READ",
-      `The optional field "${name}" gets no values from a file whose column is named "${other.name}", because zod's names are case-sensitive. Declare both fields.`,
+      `The optional field "${name}" gets no values from a file whose column is named "${other.name}", because zod's names are case-sensitive, and spaces count. Declare both fields.`,
     );
   }
 }

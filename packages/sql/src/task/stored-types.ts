@@ -1,5 +1,6 @@
 /** Reads the Parquet files of a table whose columns are missing or have other types in some of them. */
 
+import { similarColumn } from "volley/formats";
 import { durationUnits, warnOnce } from "volley/internal";
 import { childPath } from "volley/schema";
 import { fileList, NO_HIVE_PARTITIONING, quoteName, quoteString } from "../base/sql-text.js";
@@ -32,10 +33,11 @@ export const DECIMAL_DIGITS_MAX = 38;
 const DECIMAL_ADVICE = "Declare it in a zod schema, as z.string() to keep all digits or as z.number() to round them";
 const MERGE_ADVICE = "Read the files with mergeSchema: true";
 const SEPARATE_ADVICE = "Read the files separately, and cast the column";
+const RENAME_ADVICE = "after reading the files separately";
 
 /** Whether an error comes from one of the conversions. */
 export function isConversionError(text: string): boolean {
-  return [MERGE_ADVICE, SEPARATE_ADVICE, DECIMAL_ADVICE].some((advice) => text.includes(advice));
+  return [MERGE_ADVICE, SEPARATE_ADVICE, RENAME_ADVICE, DECIMAL_ADVICE].some((advice) => text.includes(advice));
 }
 
 /**
@@ -68,7 +70,9 @@ export async function conversionsOf(
     for (const [name, problem] of isWide === true ? await wideDecimals(file, columns, connection) : [])
       refusals.push(...alike.map((path): Refusal => [path, name, problem]));
     const read = structType(await connection.columnsOf(`FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`));
-    warnOfIgnoredFields(read, table, returned);
+    const similar = similarFields(read, table);
+    for (const [name, problem] of similar) refusals.push(...alike.map((path): Refusal => [path, name, problem]));
+    warnOfIgnoredFields(read, table, returned, similar[0]?.[1]);
     const hasInstants = columns.some(({ type }) => containsInstant(type));
     const flags = hasInstants ? await (await connection.run(int96Query(file))).getRows() : [];
     const row = structType(withInt96Instants(read.children, flags));
@@ -140,16 +144,34 @@ function storedValue(name: string, read: SqlType, row: SqlType): StoredValue {
   return { sql: asRead && type ? int96AsInstants(quoteName(name), asRead, type) : quoteName(name), type };
 }
 
-function warnOfIgnoredFields(row: SqlType, table: SqlType, { isWhole, columns }: Returned): void {
+function warnOfIgnoredFields(row: SqlType, table: SqlType, { isWhole, columns }: Returned, similar?: string): void {
   const ignored = missingFields(row, table);
   if (ignored.length === 0) return;
   const returned = row.children.filter(({ name }) => columns.some((each) => each.toLowerCase() === name.toLowerCase()));
   const isLost = isWhole || missingFields(structType(returned), table).length > 0;
   const names = ignored.map((name) => `"${name}"`).join(", ");
+  const advice = similar ? `Of these, ${similar}` : `${MERGE_ADVICE}, or pass a schema with the columns that you want`;
   warnOnce(
     isLost ? "COLUMNS_LEFT_OUT" : "FIELD_NOT_READ",
-    `read.parquet ignores ${names}, which some files have but the first one lacks. ${MERGE_ADVICE}, or pass a schema with the columns that you want`,
+    `read.parquet ignores ${names}, which some files have but the first one lacks. ${advice}`,
   );
+}
+
+/** Returns the problems by column, where a file has a field of the table under a name with other spaces. */
+function similarFields(stored: SqlType, type: SqlType, path = ""): [column: string, problem: string][] {
+  if (stored.id !== type.id) return [];
+  const isStruct = stored.id === "STRUCT";
+  return stored.children.flatMap(({ name, type: child }, index): [string, string][] => {
+    const known = isStruct ? fieldType(type, [name]) : type.children[index]?.type;
+    // A merged table has both names, and the first one counts.
+    const first = isStruct ? type.children.find((field) => similarColumn(name, [field])) : undefined;
+    if (first !== undefined && fieldType(stored, [first.name]) === undefined) {
+      const problem = `${similarColumn(name, [first], path)} ${RENAME_ADVICE}`;
+      return [first.name, name].map((column) => [column, problem]);
+    }
+    const nested = known ? similarFields(child, known, isStruct ? childPath(path, name) : `${path}[]`) : [];
+    return nested.map(([, problem]) => [first?.name ?? name, problem]);
+  });
 }
 
 /** Returns the paths of the struct fields that `stored` has and `type` lacks. */
