@@ -83,6 +83,18 @@ it.each(["create", "create compress"])("reads a new log that begins like the old
   expect(await load()).toEqual(["started"]);
 });
 
+it.each(["copytruncate", "create compress"])("reads the banner of each new log, with %s", async (directives) => {
+  const { written, write, rotate, load } = newLog(directives);
+  const lines = [];
+  for (let day = 0; day < 3; day++) {
+    write("started");
+    lines.push(...(await load()));
+    write();
+    rotate();
+  }
+  expect(sorted([...lines, ...(await load())])).toEqual(sorted(written));
+});
+
 it("keeps daily files apart that begin alike", async () => {
   const { path, write, load } = newLog("", "stock-2026-03-01.txt");
   write("tea");

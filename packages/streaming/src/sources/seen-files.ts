@@ -82,7 +82,8 @@ export class SeenFiles {
     for (const file of isCompacted ? files : [...renamed, ...files]) {
       const former = this.#pathToRead.get(file.path);
       const isRewritten = file.continues === undefined && file.contents !== former?.contents;
-      if (former !== undefined && (former.inode !== file.inode || isRewritten)) this.#replaced.push(former);
+      // The new name of a renamed file is known. A second search for it could take the next log's.
+      if (former && !file.isRenamed && (former.inode !== file.inode || isRewritten)) this.#replaced.push(former);
       this.#pathToRead.set(file.path, file);
     }
     this.#renamed = [];
@@ -123,12 +124,17 @@ export class SeenFiles {
   async #selectUnread(listing: Listing): Promise<NextBatch> {
     const unread: UnreadFile[] = [];
     const copies: Copy[] = [];
+    const others: InputFile[] = [];
     const restored: ReadFile[] = [];
     // A file that is written in place is empty at first, and reading it then would lose all its lines.
     for (const file of listing.values().filter(({ size }) => size > 0)) {
       const copy = await this.#compareWithOriginals(file, listing);
-      const part = copy === undefined ? await this.#unreadPart(file, restored) : undefined;
-      if (copy !== undefined) copies.push(copy);
+      if (copy === undefined) others.push(file);
+      else copies.push(copy);
+    }
+    // Only now is it known which logs were rotated.
+    for (const file of others) {
+      const part = await this.#unreadPart(file, restored);
       if (part !== undefined) unread.push(part);
     }
     this.#warnOfRestored(restored);
@@ -208,11 +214,14 @@ export class SeenFiles {
       if (size > original.size) return { original: original.path };
       return { original: original.path, record: { ...(await identify(file)), isCopy: true } };
     }
-    for (const { path } of originals) {
+    for (const original of originals) {
+      const { path } = original;
       const known = this.#pathToRead.get(path);
       const rest = known?.isRenamed ? undefined : await findRest(this.#query, file, (known?.unread ?? known)?.contents);
       if (rest === undefined) continue;
       this.#note(await continued(file, rest));
+      // The log that follows a rotation is new, even if it begins alike.
+      if (known && !isUntouched(original, known)) this.#note({ path, version: "", isRenamed: true });
       break;
     }
     return undefined;
