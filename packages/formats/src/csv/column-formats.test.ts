@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { findFormats } from "./column-formats.js";
+import { findFormats, formatHint } from "./column-formats.js";
 
 const DOUBT = "doubt";
 
@@ -52,4 +52,13 @@ it("an option, a declared type or an earlier file settles a format", () => {
   expect(findFormats([{ name: "a", values: ["12,5"], kind: "number" }], "\t", {}).get("a").format.decimal).toBe(",");
   expect(findFormats([{ name: "a", values: ["12,5"], kind: "number" }], ",", {}).get("a").doubt).toContain("decimal");
   expect(find(["03/04/2026"], "date", {}, new Map([["a", "%d/%m/%Y"]]))).toEqual({ format: "%d/%m/%Y" });
+});
+
+it.each([
+  ["28.02.2024", 'dateFormat: "%d.%m.%Y"'],
+  ["28.02.24", 'dateFormat: "%d.%m.%y"'],
+  ["01/03/24", 'dateFormat: "%d/%m/%y" or "%m/%d/%y"'],
+  ["28.02.24 14:05", 'timestampFormat: "%d.%m.%y %H:%M"'],
+])("the error about %s names %s", (value, option) => {
+  expect(formatHint(`field "day" has the value "${value}": expected a valid date`)).toContain(option);
 });

@@ -202,7 +202,8 @@ function dateFinding({ values, formats }: Dates, { dateFormat, timestampFormat }
 /** Returns a line that names the option for the value that an error quotes, if that is a number or a date in some format. @internal */
 export function formatHint(message: string): string {
   const value = /has the value "([^"]*)"/.exec(message)?.[1] ?? "";
-  const dates = dateFormatsOf(value).map((format) => JSON.stringify(format));
+  const inFull = value.replace(/^(\d\d?([ ./-])\w+\2)(\d\d)(?= |$)/, (_, start, _mark, year) => `${start}20${year}`);
+  const dates = dateFormatsOf(inFull).map((full) => JSON.stringify(inFull === value ? full : full.replace("%Y", "%y")));
   if (dates.length > 0)
     return `\nFor dates in this form, pass ${value.includes(":") ? "timestampFormat" : "dateFormat"}: ${dates.join(" or ")}.`;
   const marks = MARKS.filter((_, at) => ANY_NUMBER[at]?.(value) !== undefined).map((mark) => `decimal: "${mark}"`);
