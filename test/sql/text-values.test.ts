@@ -22,12 +22,14 @@ it("keeps a quoted empty field as text only in a text column, with either reader
   expect(await session.read.csv(path, { schema }).collect()).toEqual(expected);
 });
 
-it("infers only ISO dates, unless it is given a format", async () => {
+it("refuses dates with two readings, unless it is given a format", async () => {
   const path = join(directory, "dates.csv");
   writeFileSync(path, "us,iso,at\n02/01/2026,2026-02-01,02/01/2026 10:00:00\n");
   const day = new Date("2026-02-01");
-  expect(await session.read.csv(path).first()).toEqual({ us: "02/01/2026", iso: day, at: "02/01/2026 10:00:00" });
-  expect((await session.read.csv(path, { dateFormat: "%m/%d/%Y" }).first())["us"]).toEqual(day);
+  expect(await session.read.csv(path).select("iso").first()).toEqual({ iso: day });
+  await expect(session.read.csv(path).first()).rejects.toThrow("either the day or the month may come first");
+  const stated = await session.read.csv(path, { dateFormat: "%m/%d/%Y" }).first();
+  expect(stated).toMatchObject({ us: day, at: new Date("2026-02-01T10:00Z") });
 });
 
 it("writes JSON that the same zod schema reads", async () => {
