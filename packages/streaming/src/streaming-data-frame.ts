@@ -1,4 +1,4 @@
-import type { BaseDataFrame, ColumnName, DataFrame, FrameKind, Row, RowWith } from "volley/sql";
+import type { BaseDataFrame, ColumnName, DataFrame, FrameKind, OneOrList, Row, RowWith } from "volley/sql";
 import type { Duration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
 import type { StreamingQuery } from "./query/streaming-query.js";
@@ -57,7 +57,7 @@ export interface StreamingDataFrame<T = Row, Q = unknown> extends BaseDataFrame<
    * Keeps the first row that arrives for each combination of the named columns, or of all columns. It forgets a key once the
    * watermark reaches that row's time plus the delay. `dropDuplicates` forgets only keys that include the event time.
    */
-  dropDuplicatesWithinWatermark(...names: ColumnName<T & Q>[]): StreamingDataFrame<T, Q>;
+  dropDuplicatesWithinWatermark(...names: OneOrList<ColumnName<T & Q>>[]): StreamingDataFrame<T, Q>;
 
   /** Returns `f(this)`. */
   transform<U, UQ>(f: (frame: StreamingDataFrame<T, Q>) => StreamingDataFrame<U, UQ>): StreamingDataFrame<U, UQ>;

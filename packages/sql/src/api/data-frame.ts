@@ -40,8 +40,8 @@ export interface RowOptions extends ActionOptions {
 /** The type of the rows that an action returns with the options `O`. */
 export type RowWith<T, O> = O extends { readonly bigints: true } ? WithBigints<T> : T;
 
-/** An argument of `orderBy`: a name, a column, an order, a list of those, or a function that returns them. */
-export type SortKeys<T> = OneOrList<SortKey<FieldPathName<T>>> | ((c: Columns<T>) => OneOrList<SortKey<never>>);
+/** An argument of `orderBy`: a name, a column, an order, or a list of those. */
+export type SortKeys<T> = OneOrList<SortKey<FieldPathName<T>>>;
 
 /** @internal The DataFrame that has cached a definition, for the statements that know it only as a view. */
 export const nodeToCached = new WeakMap<QueryNode, { cache(): unknown; unpersist(): Promise<unknown> }>();
@@ -252,17 +252,26 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
    *
    * @example orders.orderBy("country", desc("total"))
    */
-  orderBy(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
+  orderBy(...keys: SortKeys<T & Q>[]): DataFrame<T, Q>;
+  /** Takes the keys from a function. */
+  orderBy(keys: (c: Columns<T & Q>) => OneOrList<SortKey<never>>): DataFrame<T, Q>;
+  orderBy(...keys: unknown[]): unknown {
     return this.derive("orderBy", sortBy(keys, "orderBy"));
   }
 
   /** The same as `orderBy`. */
-  sort(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
-    return this.orderBy(...keys);
+  sort(...keys: SortKeys<T & Q>[]): DataFrame<T, Q>;
+  /** Takes the keys from a function. */
+  sort(keys: (c: Columns<T & Q>) => OneOrList<SortKey<never>>): DataFrame<T, Q>;
+  sort(...keys: unknown[]): unknown {
+    return this.derive("sort", sortBy(keys, "sort"));
   }
 
   /** Sorts the rows of each partition that `repartition` or `coalesce` has made. Otherwise it is the same as `orderBy`. */
-  sortWithinPartitions(...keys: SortKeys<T & Q>[]): DataFrame<T, Q> {
+  sortWithinPartitions(...keys: SortKeys<T & Q>[]): DataFrame<T, Q>;
+  /** Takes the keys from a function. */
+  sortWithinPartitions(keys: (c: Columns<T & Q>) => OneOrList<SortKey<never>>): DataFrame<T, Q>;
+  sortWithinPartitions(...keys: unknown[]): unknown {
     const sort = sortBy(keys, "sortWithinPartitions");
     return this.derive("sortWithinPartitions", async (input, builder) =>
       partitionedLike(input, await sort(input, builder), builder),
