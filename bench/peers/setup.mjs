@@ -91,7 +91,8 @@ export function nodePeerCommand(peer, { workload, runs, scale, files }) {
 }
 
 function setupNodePeers() {
-  if (["@duckdb", "nodejs-polars", "piscina"].every((name) => existsSync(join(NODE_PEERS, "node_modules", name)))) return;
+  if (["@duckdb", "nodejs-polars", "piscina"].every((name) => existsSync(join(NODE_PEERS, "node_modules", name))))
+    return;
   mkdirSync(NODE_PEERS, { recursive: true });
   writeFileSync(join(NODE_PEERS, "package.json"), '{ "private": true }\n');
   const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefix", NODE_PEERS];

@@ -2,8 +2,6 @@
 
 import { VolleyError } from "volley";
 import { quoteString } from "../base/sql-text.js";
-import { sparkType } from "../spark/text/parse-columns.js";
-import { tableSqlType } from "../types/delta-types.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { Analyzer } from "./analyzer.js";
 
@@ -19,18 +17,10 @@ export function castTo(sql: string, type: string): string {
   throw new VolleyError("SQL_ANALYSIS", `${quoteString(type)} is not a type`);
 }
 
-/** DuckDB has Spark's names for scalars, but writes nested types differently. */
-function inDuckDb(written: string): string {
-  const type = sparkType(written);
-  return type === undefined || type.kind === "primitive" || type.kind === "decimal" ? written : tableSqlType(type).sql;
-}
-
 /** @throws SQL_ANALYSIS for an unknown type */
 export async function resolveTypes(analyzer: Analyzer, types: readonly string[]): Promise<SqlType[]> {
   try {
-    const columns = await analyzer.columnsOf(
-      `SELECT ${types.map((type) => castTo("NULL", inDuckDb(type))).join(", ")}`,
-    );
+    const columns = await analyzer.columnsOf(`SELECT ${types.map((type) => castTo("NULL", type)).join(", ")}`);
     return columns.map(({ type }) => type);
   } catch (error) {
     if (!VolleyError.is(error, "SQL_PARSE")) throw error;

@@ -7,7 +7,7 @@ import { isRecord, isZodSchema } from "volley/schema";
 import { requireDistinct } from "../analysis/schema.js";
 import { quotedParts, withoutQuotedParts } from "../base/sql-text.js";
 import type { GivenSchema } from "../sources/table.js";
-import { parseSchema } from "../spark/text/parse-columns.js";
+import { duckDbType, parseSchema } from "../spark/text/parse-columns.js";
 import { tableSqlType } from "../types/delta-types.js";
 import { zodColumns } from "../types/zod-columns.js";
 
@@ -57,7 +57,10 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
     throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);
-  return { kind: "names", types: new Map(Object.entries(schema as Record<string, string>)) };
+  return {
+    kind: "names",
+    types: new Map(Object.entries(schema as Record<string, string>).map(([name, type]) => [name, duckDbType(type)])),
+  };
 }
 
 export function namesInSchema(schema: GivenSchema | undefined): string[] | undefined {

@@ -70,7 +70,7 @@ export function fieldNode(struct: Bound, fields: readonly string[]): Bound {
   return fields.reduce((value: Bound, field) => call("field", value, stringLiteral(field)), struct);
 }
 
-export function missingColumn(columns: Columns, name: string): VolleyError {
+function missingColumn(columns: Columns, name: string): VolleyError {
   const names = columns.map(qualifiedName);
   const own = withoutOrigin(name);
   if (own !== name)

@@ -1,33 +1,54 @@
 /** Spark's functions that take a lambda, for the typed functions and for SQL text. */
 
-import { type ColumnNode, type Expression, template } from "../expression/node.js";
 import { unlessNull } from "./functions/entry.js";
 import { eachItem, once } from "./templates.js";
+
+type Write<Result = string> = (...operands: string[]) => Result;
+
+/** The nodes of expression/node.ts that these functions build. The caller's own nodes pass through unread. */
+export type Tree =
+  | { readonly kind: "column"; readonly id: string }
+  | { readonly kind: "literal"; readonly sql: string }
+  | {
+      readonly kind: "template";
+      readonly operands: readonly Tree[];
+      readonly write: Write;
+      readonly traits: readonly [];
+    }
+  | {
+      readonly kind: "lambda";
+      readonly operands: readonly Tree[];
+      readonly body: Tree;
+      readonly variables: Write<Record<string, string>>;
+      readonly write: Write;
+    };
+
+const template = (operands: readonly Tree[], write: Write): Tree => ({ kind: "template", operands, write, traits: [] });
 
 /**
  * Builds the body of the user's lambda. `parameters` makes its arguments of two variables, whose names hide no outer ones.
  * With `hasIndex`, the lambda may do without the second argument.
  */
 export type Callback = (
-  parameters: (first: ColumnNode, second: ColumnNode) => Expression[],
+  parameters: (first: Tree, second: Tree) => Tree[],
   hasIndex?: boolean,
-) => { readonly body: Expression; readonly first: string; readonly second: string };
+) => { readonly body: Tree; readonly first: string; readonly second: string };
 
 interface LambdaFunction {
   /** The number of operands before the lambdas. */
   readonly operands: number;
-  readonly write: (operands: readonly Expression[], callbacks: readonly Callback[]) => Expression;
+  readonly write: (operands: readonly Tree[], callbacks: readonly Callback[]) => Tree;
 }
 
-type Two = readonly [Expression, Expression];
+type Two = readonly [Tree, Tree];
 
-const field = (struct: Expression, key: string | number) =>
+const field = (struct: Tree, key: string | number) =>
   template([struct], (sql) => `struct_extract(${sql}, ${typeof key === "string" ? `'${key}'` : key})`);
 
 /** Calls one of DuckDB's functions whose lambda takes an element and its position from 1. */
 function overItems(name: "list_transform" | "list_filter"): LambdaFunction {
   const write: LambdaFunction["write"] = (operands, [callback]) => {
-    const indexOf = (position: Expression) => template([position], (sql) => `CAST(${sql} - 1 AS INTEGER)`);
+    const indexOf = (position: Tree) => template([position], (sql) => `CAST(${sql} - 1 AS INTEGER)`);
     const { body, first, second } = (callback as Callback)((item, position) => [item, indexOf(position)], true);
     return {
       kind: "lambda",
@@ -66,7 +87,7 @@ function overEntries(each: (entries: string, entry: string, result: string) => s
   return { operands: 1, write };
 }
 
-function aggregate(operands: readonly Expression[], [merge, finish]: readonly Callback[]): Expression {
+function aggregate(operands: readonly Tree[], [merge, finish]: readonly Callback[]): Tree {
   const [list, initial] = operands as Two;
   const { body, first, second } = (merge as Callback)((state, next) => [field(state, "total"), field(next, "item")]);
   const last = finish?.((state) => [field(state, "total")]) ?? {
@@ -78,7 +99,7 @@ function aggregate(operands: readonly Expression[], [merge, finish]: readonly Ca
   const having = (variable: string, sql: string, inner: string) =>
     `list_transform([${sql}], lambda ${variable}: ${inner})[1]`;
   const firstState = (items: string, start: string) => state(start, `(${items})[1]`);
-  const merging = (start: Expression, write: (items: string, start: string, merged: string) => string): Expression => ({
+  const merging = (start: Tree, write: (items: string, start: string, merged: string) => string): Tree => ({
     kind: "lambda",
     operands: [list, start],
     body,
@@ -104,7 +125,7 @@ function aggregate(operands: readonly Expression[], [merge, finish]: readonly Ca
   };
 }
 
-function zipWith(operands: readonly Expression[], [callback]: readonly Callback[]): Expression {
+function zipWith(operands: readonly Tree[], [callback]: readonly Callback[]): Tree {
   const { body, first } = (callback as Callback)((pair) => [field(pair, 1), field(pair, 2)]);
   const pairs = (...lists: string[]) => unlessNull(lists, (x, y) => `list_zip(${x}, ${y})`);
   return {

@@ -1,7 +1,7 @@
 /** Spark's functions that take a lambda. The callback runs once, on the driver, and builds the expression for one element. */
 
 import { GENERATED_PREFIX } from "../../base/sql-text.js";
-import { type Callback, LAMBDAS, type LambdaFunctionName } from "../../spark/lambdas.js";
+import { type Callback, LAMBDAS, type LambdaFunctionName, type Tree } from "../../spark/lambdas.js";
 import { invalidArgument } from "../arguments.js";
 import type { ColumnOrName } from "../column.js";
 import {
@@ -34,7 +34,7 @@ function withCallbacks<T>(
   const declared = name.endsWith("filter") ? columns[0]?.declared : undefined;
   return new Column(
     write(
-      columns.map(({ node }) => node),
+      columns.map(({ node }) => node as Tree),
       callbacks,
     ),
     { ...parts, ...(declared && { declared }) },
@@ -53,7 +53,7 @@ function lambdaOf(method: string, callback: unknown): Callback {
     depth++;
     try {
       const columns = passed.map((node) => new Column(node, { kind: "parameter" }));
-      return { body: requireColumn(callback(...columns), method).node, first, second };
+      return { body: requireColumn(callback(...columns), method).node as Tree, first, second };
     } finally {
       depth--;
     }

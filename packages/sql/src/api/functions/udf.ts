@@ -1,6 +1,7 @@
 import { checkOptions } from "volley/extend";
 import { testsForNull } from "../../execution/null-defaults.js";
 import { FunctionDefinition } from "../../execution/user-function.js";
+import { duckDbType } from "../../spark/text/parse-columns.js";
 import { invalidArgument, requireNames } from "../arguments.js";
 import { Column, expressionOf, type Missing, type Operand, withNames } from "../column.js";
 import type { ValueOf } from "../row-types.js";
@@ -62,7 +63,9 @@ export function udf<const Args extends readonly string[], Returns extends string
 
 /** As in `cast`, "timestamp" is an instant, which DuckDB calls TIMESTAMPTZ. */
 function typeOfName(name: string): string {
-  return name.replace(/^\s*timestamp(_ltz)?\s*$/i, "timestamptz").replace(/^\s*timestamp_ntz\s*$/i, "timestamp");
+  return duckDbType(name)
+    .replace(/^\s*timestamp(_ltz)?\s*$/i, "timestamptz")
+    .replace(/^\s*timestamp_ntz\s*$/i, "timestamp");
 }
 
 export function definitionOf(value: object): FunctionDefinition {

@@ -2,10 +2,11 @@
 
 import { VolleyError } from "volley";
 import { GENERATED_PREFIX } from "../../base/sql-text.js";
-import { type Expression, literal } from "../../expression/node.js";
-import { type Callback, LAMBDAS, type LambdaFunctionName } from "../lambdas.js";
+import { type Callback, LAMBDAS, type LambdaFunctionName, type Tree } from "../lambdas.js";
 import { unsupported } from "../unsupported.js";
 import { is, splitAtCommas, type Token } from "./tokens.js";
+
+const literal = (sql: string): Tree => ({ kind: "literal", sql });
 
 export function isLambdaFunction(name: string): name is LambdaFunctionName {
   return Object.hasOwn(LAMBDAS, name);
@@ -60,8 +61,8 @@ export class LambdaCalls {
 }
 
 /** Prints what an entry of `LAMBDAS` has made of literals. */
-function sqlOf(node: Expression): string {
+function sqlOf(node: Tree): string {
   if (node.kind === "lambda") return node.write(...[...node.operands, node.body].map(sqlOf));
   if (node.kind === "template") return node.write(...node.operands.map(sqlOf));
-  return node.kind === "column" ? node.id : (node as { sql: string }).sql;
+  return node.kind === "column" ? node.id : node.sql;
 }

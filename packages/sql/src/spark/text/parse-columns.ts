@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { TableField, TableType } from "volley/formats";
+import { tableSqlType } from "../../types/delta-types.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
 import { tokenize } from "./tokens.js";
 
@@ -61,6 +62,13 @@ export function sparkType(text: string): TableType | undefined {
     if (isNested) throw new VolleyError("SQL_ANALYSIS", `'${text}' is not a type: ${error.message}`);
     return undefined;
   }
+}
+
+/** Returns a type as DuckDB reads it. DuckDB has Spark's names for scalars, but writes nested types differently. */
+export function duckDbType(written: string): string {
+  const type = sparkType(written);
+  if (type === undefined || type.kind === "primitive" || type.kind === "decimal") return written;
+  return `${tableSqlType(type).sql}${/\snot\s+null\s*$/i.exec(written)?.[0] ?? ""}`;
 }
 
 export function parseColumn(cursor: Cursor): TableField {
