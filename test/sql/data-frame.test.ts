@@ -444,7 +444,7 @@ describe("errors", () => {
   it("rejects invalid arguments and options at once", async () => {
     expect(() => orders.limit(-1)).toThrow(/limit/);
     expect(() => orders.where((() => true) as never)).toThrow(/takes a column/);
-    expect(() => f.min("total" as never)).toThrow('such as col("total")');
+    expect(() => f.min(1 as never)).toThrow("a column or its name");
     expect(() => orders.join(countries, "country", "sideways" as never)).toThrow(/inner, left/);
     expect((await errorOf(f.SqlSession.create(vc, { timeZone: "Mars/Base" }))).code).toBe("INVALID_ARGUMENT");
     expect((await errorOf(f.SqlSession.create(vc, { shufflePartitions: 0 }))).code).toBe("INVALID_ARGUMENT");

@@ -17,8 +17,8 @@ describe("a string among the operands of a function", () => {
   });
 
   it("is text beside a column in a callback, unless it also names a column", async () => {
-    expect(await people.select((c) => ({ x: F.coalesce(c.home, "none"), y: F.upper("office") })).first()).toEqual({
-      x: "none",
+    expect(await people.select((c) => ({ x: F.coalesce(c.home, "Office"), y: F.upper("office") })).first()).toEqual({
+      x: "Office",
       y: "OSLO",
     });
     const ambiguous = people.select((c) => ({ x: F.coalesce(c.home, "office") }));
@@ -31,7 +31,13 @@ describe("a string among the operands of a function", () => {
       returns: F.ArrayType(F.StructType([F.StructField("first", F.StringType())])),
     });
     expect(await people.select(letters("office").alias("x")).first()).toEqual({ x: [{ first: "O" }] });
+    expect(await people.select(() => ({ x: letters("text") })).first()).toEqual({ x: [{ first: "t" }] });
   });
+});
+
+it("names the columns of stack with alias", async () => {
+  const stacked = people.select(F.sparkExpr("stack(1, office, n)").alias("city", "count"));
+  expect(await stacked.first()).toEqual({ city: "Oslo", count: 1 });
 });
 
 it("refuses two generators, also outside a callback", () => {

@@ -272,12 +272,12 @@ describe.each(["auto", "always"] as const)("with distribute %s", async (distribu
   });
 });
 
-it("rejects names as strings, two generators, and patterns that would mean something else", async () => {
+it("rejects calls without a column, two generators, and patterns that would mean something else", async () => {
   const rows = (await F.SqlSession.create(vc)).createDataFrame([{ tags: ["a"] }]);
   const text = F.lit("x");
-  expect(() => F.concat("first", "last")).toThrow(INVALID);
-  expect(() => F.array("first", "last")).toThrow(INVALID);
-  expect(() => F.concatWs(" ", "first", "last")).toThrow(INVALID);
+  expect(() => F.concat(1, 2)).toThrow(INVALID);
+  expect(() => F.array(1, 2)).toThrow(INVALID);
+  expect(() => F.concatWs(" ", 1, 2)).toThrow(INVALID);
   expect(() => rows.select((c) => ({ a: F.explode(c.tags), b: F.sparkExpr`explode(tags)` }))).toThrow(INVALID);
   for (const pattern of ["YYYY-MM-dd", "%Y", "yyyy[-MM]", "yyyy'T", "dd dd"])
     expect(() => F.toDate(text, pattern)).toThrow(INVALID);

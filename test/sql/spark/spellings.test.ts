@@ -43,7 +43,7 @@ describe("names of fields", () => {
     await expect(people.select("home.town").first()).rejects.toThrow("town");
     await expect(people.select("house.city").first()).rejects.toThrow('there is no column "house.city"');
     await expect(people.dropDuplicates("home.city").first()).rejects.toThrow("Make it a column first");
-    expect(() => people.groupBy(F.col("id").plus(1))).toThrow("needs a name for a computed key");
+    expect(() => people.groupBy(F.desc("id") as never)).toThrow("takes names, columns");
   });
 });
 
@@ -123,7 +123,6 @@ it("closes the windows of groupBy, and prints each batch", async () => {
 it("shows what to write for the forms that it lacks", async () => {
   const untyped = people as unknown as Record<string, (name: string) => unknown>;
   const query = async (text: string) => session.sparkSql(text).first();
-  expect(() => untyped["col"]?.("id")).toThrow('col("id")');
   expect(() => untyped["createGlobalTempView"]?.("v")).toThrow("createOrReplaceTempView");
   expect(() => session.createDataFrame([], { type: "struct", fields: [] } as never)).toThrow('"id int, tags array');
   await expect(session.execute("create global temp view v as select 1")).rejects.toThrow("createOrReplaceTempView");

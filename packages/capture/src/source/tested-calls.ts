@@ -42,9 +42,7 @@ export function testedCalls(text: string): Map<string, TestedCall> {
   if (tree === undefined) return new Map();
   const offsetToCall = new Map<number, TestedCall>();
   let constants: Map<AnyNode, AnyNode> | undefined;
-  for (const node of nodesOf(tree.root)) {
-    const [operand, operator] = testOf(node) ?? [];
-    if (operand === undefined || operator === undefined) continue;
+  for (const [operand, operator] of Array.from(nodesOf(tree.root), testsOf).flat()) {
     constants ??= constantValues(tree);
     const value = constants.get(unwrapped(operand)) ?? operand;
     const call = unwrapped(value);
@@ -72,10 +70,14 @@ export function testedCalls(text: string): Map<string, TestedCall> {
   return calls;
 }
 
-function testOf(node: AnyNode): [operand: AnyNode, operator: string] | undefined {
-  if (node.type === "LogicalExpression") return [node.left, node.operator];
-  if (node.type === "ConditionalExpression") return [node.test, "?:"];
-  return node.type === "UnaryExpression" && node.operator === "!" ? [node.argument, "!"] : undefined;
+function testsOf(node: AnyNode): [operand: AnyNode, operator: string][] {
+  if (node.type === "ConditionalExpression") return [[node.test, "?:"]];
+  if (node.type === "UnaryExpression" && node.operator === "!") return [[node.argument, "!"]];
+  if (node.type !== "LogicalExpression") return [];
+  const { left, operator } = node;
+  // `a && b && c` tests `b` too, whereas `(a && b) || c` may return it.
+  const isChain = left.type === "LogicalExpression" && (operator === "&&" || operator === left.operator);
+  return [[isChain ? left.right : left, operator]];
 }
 
 /** Returns the initial value for each use of a `const`. */

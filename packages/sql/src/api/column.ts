@@ -328,10 +328,14 @@ export class Column<out T = unknown> {
    *
    * @example orders.groupBy("country").agg(sum("total").alias("revenue"))
    */
-  alias<Name extends string>(name: Name): Aliased<T, Name> {
+  alias<Name extends string>(name: Name): Aliased<T, Name>;
+  /** Names the columns of `sparkExpr("stack(...)")`. */
+  alias(...names: [string, string, ...string[]]): Column<T>;
+  alias(name: string, ...others: string[]): Column<T> {
+    if (others.length > 0) throw invalidArgument("alias", "one name for one column", [name, ...others]);
     requireNames([name], "alias");
     markUsed(this);
-    return new Column(this.node, { declared: this.declared, label: name }) as Aliased<T, Name>;
+    return new Column(this.node, { declared: this.declared, label: name });
   }
 
   /** `=`. A comparison with NULL is NULL; see `eqNullSafe` and `isNull`. */
@@ -727,10 +731,14 @@ export function constant(text: string): Column<string> {
 
 /**
  * Replaces each string by a column where PySpark takes it as a name. In a callback, where `c.name` is at hand, a string
- * beside a column stays text.
+ * stays text, unless the function `needsColumn` and has none.
  */
-export function withNames(given: readonly unknown[], isName: (index: number) => boolean): unknown[] {
-  const areText = isInCallback() && given.some((operand) => operand instanceof Column);
+export function withNames(
+  given: readonly unknown[],
+  isName: (index: number) => boolean,
+  needsColumn = true,
+): unknown[] {
+  const areText = isInCallback() && (!needsColumn || given.some((operand) => operand instanceof Column));
   return given.map((value, index) => {
     if (typeof value !== "string" || !isName(index)) return value;
     return areText ? new Column({ kind: "value", value, mayBeName: true }) : namedColumn(value, { isOperand: true });

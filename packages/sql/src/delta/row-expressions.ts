@@ -178,7 +178,7 @@ function nullsOf(sides: readonly Side[]): Frame {
 function namesOf(frame: Frame, sides: readonly Side[]): Names {
   return {
     inputs: [{ frame }],
-    has: (name) => sides.some(({ columns }) => columns.some((column) => isSameName(column.name, name))),
+    has: (name) => sides.some(({ columns }) => columns.some((column) => column.name === name)),
     findPath: (path) => resolvePath(path, sides),
     find(name, table) {
       const own = sides.filter(({ role }) => table === undefined || table === callbackTable(role));

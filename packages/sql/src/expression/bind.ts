@@ -88,7 +88,7 @@ function bindName({ name, side, isOperand }: NameNode, scope: Names): Bound {
   try {
     return scope.find(name, side);
   } catch (error) {
-    if (!isOperand || !VolleyError.is(error) || scope.has(name)) throw error;
+    if (!isOperand || !VolleyError.is(error) || !error.message.startsWith("there is no column")) throw error;
     throw new VolleyError(error.code, `${error.message}. For the text itself, write lit(${JSON.stringify(name)})`);
   }
 }

@@ -9,7 +9,7 @@ import type { Bound, ParameterNode } from "./node.js";
 export interface Names {
   /** Finds a name of the typed API. Throws SQL_ANALYSIS if it is unknown or ambiguous. */
   find(name: string, side: string | undefined): Bound;
-  /** Whether a column has exactly this name. */
+  /** Whether a column has exactly this name, in this case. */
   has(name: string): boolean;
   /** Returns how a path of names in SQL text is written for DuckDB, or undefined to leave it as it is. */
   findPath(path: readonly string[]): readonly string[] | undefined;

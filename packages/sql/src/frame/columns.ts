@@ -172,7 +172,7 @@ export function scopeOf(frame: Frame, right?: Frame): Scope {
   const columns = inputs.flatMap(({ frame, side }) => frame.columns.map((column) => ({ ...column, side })));
   return {
     inputs,
-    has: (name) => matchingColumns(columns, name).length > 0,
+    has: (name) => columns.some((column) => !column.isHidden && column.name === name),
     find(name, side) {
       const own = side === undefined ? columns : columns.filter((each) => each.side === side);
       const { column, fields } = findFieldPath(own, name);

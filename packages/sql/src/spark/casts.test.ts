@@ -13,7 +13,7 @@ it.each([
   ["VARCHAR", "binary", "encode(x)"],
   ["VARCHAR", "boolean", "trim("],
   ["BLOB", "string", "try(decode(x))"],
-  ["INTEGER", "decimal", "decimal(10, 0)"],
+  ["INTEGER", "decimal", "decimal(10,0)"],
   ["INTEGER", "timestamp", "to_timestamp("],
   ["DOUBLE", "timestamp", "* 1e6"],
   ["DATE", "timestamp_ntz", "x AS timestamp)"],

@@ -138,7 +138,13 @@ function stackOf(source: string, [list, ...rest]: Token[], parameters: Readonly<
   const textOf = (value?: Token[]) => (value === undefined ? "NULL" : source.slice(value[0]?.start, value.at(-1)?.end));
   const lists = columns.map(([, values]) => `array(${values.map(textOf).join(", ")})`);
   const row = sparkColumn<Row>([`explode(arrays_zip(${lists.join(", ")}))`], [], parameters);
-  return Object.fromEntries(columns.map(([name], index) => [name, row.getField(String(index))]));
+  const fields = columns.map((_, index) => row.getField(String(index)));
+  const alias = (...names: string[]) => {
+    if (names.length !== fields.length) throw invalidArgument("alias", `${fields.length} names for this stack`, names);
+    return Object.fromEntries(names.map((name, index) => [name, fields[index]]));
+  };
+  const named = alias(...columns.map(([name]) => name));
+  return Object.setPrototypeOf(named, { alias });
 }
 
 /** @internal Returns an expression in Spark's SQL, with the values between its parts and those of its `:name` parameters. */

@@ -56,7 +56,7 @@ export function udf<const Args extends readonly string[], Returns extends string
     },
   );
   const apply = (...operands: unknown[]) =>
-    new Column({ kind: "udf", definition, operands: withNames(operands, () => true).map(expressionOf) });
+    new Column({ kind: "udf", definition, operands: withNames(operands, () => true, false).map(expressionOf) });
   definitions.set(apply, definition);
   return apply as Udf<Args, Returns>;
 }
