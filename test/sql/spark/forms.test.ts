@@ -46,9 +46,9 @@ it("refuses two generators, also outside a callback", () => {
 });
 
 it("casts the parts of a nested value as Spark does", async () => {
-  const texts = spark.createDataFrame([{ ids: ["4", "4.5"] }]);
-  await expect(texts.select(F.col("ids").cast("array<int>")).first()).rejects.toThrow("4.5");
-  expect(await texts.select(F.col("ids").tryCast("array<int>")).first()).toEqual({ ids: [4, null] });
+  const lists = spark.createDataFrame([{ ids: ["4", "4.5"] }]);
+  await expect(lists.select(F.col("ids").cast("array<int>")).first()).rejects.toThrow("4.5");
+  expect(await lists.select(F.col("ids").tryCast("array<int>")).first()).toEqual({ ids: [4, null] });
   await expect(people.select(F.col("office").cast("array<int>")).first()).rejects.toThrow("fromJson");
 });
 

@@ -85,7 +85,7 @@ export interface ReadCsvOptions<T> extends ReadTextRecordsOptions<T>, CsvLayoutO
   /** The character before a quote inside a quoted field. The default is the quote; Spark writes a backslash. */
   readonly escape?: string | undefined;
   /**
-   * The text of null, or a list of such texts, unless it is quoted or the schema forbids null. The default is the empty string.
+   * The text of null, or a list of such strings, unless it is quoted or the schema forbids null. The default is the empty string.
    * In numbers and dates, a blank field is always null.
    */
   readonly nullValue?: string | readonly string[] | undefined;

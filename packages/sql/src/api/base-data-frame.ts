@@ -564,7 +564,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
   /**
    * Returns the name of each column with Spark's name for its type, such as "bigint" or "array<string>".
    *
-   * @example const texts = (await orders.dtypes()).filter(([, type]) => type === "string")
+   * @example const strings = (await orders.dtypes()).filter(([, type]) => type === "string")
    */
   async dtypes(options: ActionOptions = {}): Promise<[name: string, type: string][]> {
     const columns = await this.run("dtypes", options, async (query) => query.withBigintSums().columns, true);

@@ -103,7 +103,7 @@ export interface CsvOptions extends TextOptions, CsvLayoutOptions {
   readonly quote?: string | undefined;
   /** The character before a quote inside a quoted field. The default is the quote. With any other, files are not split. */
   readonly escape?: string | undefined;
-  /** The text of a null value, or a list of such texts. The default is the empty field. In numbers and dates, a blank field is always null. */
+  /** The text of a null value, or a list of such strings. The default is the empty field. In numbers and dates, a blank field is always null. */
   readonly nullValue?: string | readonly string[] | undefined;
   /**
    * What an empty text field is if it is not `nullValue`, because it is quoted or `nullValue` is another text. The default is

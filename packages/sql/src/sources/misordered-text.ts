@@ -28,7 +28,7 @@ const NUMBER_READINGS = ([".", ","] as const).map((decimal): Reading => {
  * Says why a column is text, if the order of that text is seen to be another than that of its values.
  *
  * @param cells the sampled cells that are neither null nor blank
- * @param nulls the texts of the option `nullValue`
+ * @param nulls the strings of the option `nullValue`
  */
 export function misorderedText(cells: readonly string[], nulls: readonly string[] = []): string | undefined {
   const { placeholders = [], filled = [] } = Object.groupBy(cells, (cell) =>

@@ -18,7 +18,7 @@ export interface TextSyntax {
   readonly formats: Readonly<Record<string, string | undefined>>;
   /** The formats that single columns have instead. */
   readonly columnFormats?: CsvFindings["formats"];
-  /** If set, these texts stand for null also in quotes, and so does a blank one, in the columns that are not VARCHAR. */
+  /** If set, these strings stand for null also in quotes, and so does a blank one, in the columns that are not VARCHAR. */
   readonly otherNulls?: readonly string[] | undefined;
   /** The ids of the types whose values in this file are known to need no check. */
   readonly exactIds?: readonly string[];
