@@ -2,6 +2,7 @@
 
 import { VolleyError } from "volley";
 import type { TableField, TableType } from "volley/formats";
+import { tableSqlType } from "../../types/delta-types.js";
 import { Cursor, unsupportedStatement } from "./cursor.js";
 import { tokenize } from "./tokens.js";
 
@@ -46,6 +47,28 @@ export function parseSchemaType(text: string, method: string, openings: readonly
       `${method} takes a schema in Spark's DDL, such as "id int, tags array<string>", not ${JSON.stringify(text)}. ${reason}`,
     );
   }
+}
+
+/** Parses a type such as `array<int>`. Returns undefined for a name that only DuckDB has, such as `int[]` or `uuid`. */
+export function sparkType(text: string): TableType | undefined {
+  const isNested = /^\s*(array|map|struct)\s*</i.test(text);
+  try {
+    const cursor = new Cursor(text, tokenize([text]));
+    const { type } = parseColumnAfter("", cursor);
+    cursor.end();
+    return type;
+  } catch (error) {
+    if (!VolleyError.is(error)) throw error;
+    if (isNested) throw new VolleyError("SQL_ANALYSIS", `'${text}' is not a type: ${error.message}`);
+    return undefined;
+  }
+}
+
+/** Returns a type as DuckDB reads it. DuckDB has Spark's names for scalars, but writes nested types differently. */
+export function duckDbType(written: string): string {
+  const type = sparkType(written);
+  if (type === undefined || type.kind === "primitive" || type.kind === "decimal") return written;
+  return `${tableSqlType(type).sql}${/\snot\s+null\s*$/i.exec(written)?.[0] ?? ""}`;
 }
 
 export function parseColumn(cursor: Cursor): TableField {
