@@ -10,6 +10,7 @@ import type { Table } from "./catalog.js";
 import { commitRows, moveRows, type SinkHooks } from "./commit.js";
 import type { Connection } from "./connection.js";
 import { type SaveToPostgresOptions, upsertKey } from "./options.js";
+import { createOwnTable, hasOwnTable } from "./own-tables.js";
 import { closeSave, openSave } from "./save.js";
 import { CopyEncoder, copyLines } from "./save-task.js";
 
@@ -33,10 +34,10 @@ export async function saveGoodRows(
   hooks: BatchHooks,
 ): Promise<void> {
   const save = await openSave(options, upsertKey("postgresSink", options));
-  const { connection, plan } = save;
+  const { plan } = save;
   const failed: [row: unknown, bad: BadRow][] = [];
 
-  async function writeAll(rows: readonly unknown[]): Promise<void> {
+  async function writeAll(connection: Connection, rows: readonly unknown[]): Promise<void> {
     const encoder = new CopyEncoder(plan, options.schema as ZodSchema | undefined, hooks.isTable);
     const lines = rows.map((row) => encoder.encode(row)).join("");
     await connection.query("SAVEPOINT part");
@@ -50,15 +51,15 @@ export async function saveGoodRows(
     await connection.query("RELEASE part");
   }
 
-  async function writePart(rows: readonly unknown[]): Promise<void> {
+  async function writePart(connection: Connection, rows: readonly unknown[]): Promise<void> {
     options.signal?.throwIfAborted();
     try {
-      if (rows.length > 0) await writeAll(rows);
+      if (rows.length > 0) await writeAll(connection, rows);
     } catch (error) {
       if (!VolleyError.is(error, "INVALID_DATA")) throw error;
       if (rows.length > 1) {
-        await writePart(rows.slice(0, rows.length >> 1));
-        return writePart(rows.slice(rows.length >> 1));
+        await writePart(connection, rows.slice(0, rows.length >> 1));
+        return writePart(connection, rows.slice(rows.length >> 1));
       }
       const bad: BadRow = [formatRow(rows[0]), error.message];
       hooks.onFailure(bad);
@@ -66,18 +67,21 @@ export async function saveGoodRows(
     }
   }
 
-  async function write(): Promise<void> {
+  async function write(connection: Connection): Promise<void> {
     // A deferred constraint would fail the commit, and not the part that breaks it.
     await connection.query("SET CONSTRAINTS ALL IMMEDIATE");
     const part: unknown[] = [];
     for await (const row of rdd.toLocalIterator({ signal: options.signal })) {
-      if (part.push(row) === PART_ROWS) await writePart(part.splice(0));
+      if (part.push(row) === PART_ROWS) await writePart(connection, part.splice(0));
     }
-    await writePart(part);
+    await writePart(connection, part);
     // The changes of a table have no order, and one may free the unique value that another needs.
     for (let before = Number.POSITIVE_INFINITY; hooks.isTable && failed.length < before;) {
       before = failed.length;
-      await writePart(failed.splice(0).map(([row]) => row));
+      await writePart(
+        connection,
+        failed.splice(0).map(([row]) => row),
+      );
     }
     await hooks.afterInsert?.(connection, plan);
     await hooks.beforeCommit(
@@ -88,7 +92,7 @@ export async function saveGoodRows(
   }
 
   try {
-    await commitRows(connection, plan, write, options, hooks.beforeInsert);
+    await commitRows(plan, write, options, hooks.beforeInsert);
   } finally {
     await closeSave(save, options.url);
   }
@@ -108,9 +112,10 @@ export async function recordBadRows(
   rows: BadRow[],
 ): Promise<void> {
   const table = `${target.schema}.${BAD_ROWS_TABLE}`;
-  if (!(await exists(connection, table))) {
-    await connection.query("SELECT pg_advisory_xact_lock(hashtextextended($1, 0))::text", [table]);
-    await connection.query(
+  if (!(await hasOwnTable(connection, table))) {
+    await createOwnTable(
+      connection,
+      table,
       `CREATE TABLE IF NOT EXISTS ${table} (query_id text, target text, batch text, bad_rows bytea, PRIMARY KEY (query_id, target))`,
     );
   }
@@ -122,14 +127,10 @@ export async function recordBadRows(
 
 export async function recordedBadRows(connection: Connection, target: Table, key: BatchKey): Promise<BadRow[]> {
   const table = `${target.schema}.${BAD_ROWS_TABLE}`;
-  if (!(await exists(connection, table))) return [];
+  if (!(await hasOwnTable(connection, table))) return [];
   const found = await connection.query<{ bytes: Buffer }[]>(
     `SELECT bad_rows AS bytes FROM ${table} WHERE query_id = $1 AND target = $2 AND batch = $3`,
     [key.queryId, target.name, key.batch],
   );
   return found.flatMap(({ bytes }) => JSON.parse(String(bytes)) as BadRow[]);
-}
-
-export async function exists(connection: Connection, table: string): Promise<boolean> {
-  return (await connection.query<unknown[]>("SELECT WHERE to_regclass($1) IS NOT NULL", [table])).length > 0;
 }

@@ -8,7 +8,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { VolleyContext } from "volley";
 import { SqlSession } from "volley/sql";
-import { memorySink, memorySource, readStream } from "volley/streaming";
+import { fileSource, foreachBatch, memorySink, memorySource, readStream } from "volley/streaming";
 import { launchChromium, openPage } from "../../kit/browser.ts";
 import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { rowsOf, visit } from "../../kit/ui-pages.ts";
@@ -134,6 +134,45 @@ describe("a running application", () => {
     expect(await errorWith("prices.csv").textContent()).toMatch(/input file: .*prices\.csv, byte 13\n/);
   });
 
+  it("lists a stream that cannot start, and none that was stopped", async () => {
+    const source = memorySource<number>();
+    source.addData([1]);
+    const waiting = foreachBatch<number>((rdd) =>
+      rdd.foreachAsync((_, { signal }) => setTimeout(600_000, undefined, { signal })),
+    );
+    const query = await readStream(vc, source).writeStream({ sink: waiting, queryName: "halted" });
+    await visit(page, "stages", "Stages");
+    await expect.poll(() => rowWith("Stages", "foreachAsync")).toMatchObject({ State: "running" });
+    await query.stop();
+    const absent = readStream(vc, fileSource(join(directory, "no-inbox")));
+    await expect(absent.writeStream({ sink: memorySink() })).rejects.toThrow("no-inbox");
+    await visit(page, "failures", "Failures");
+    await expect.poll(() => errorWith("no-inbox").count()).toBe(1);
+    expect(await mainText()).not.toContain("was stopped");
+  });
+
+  it("keeps the focus on a job's link when another job appears above it", async () => {
+    await described("the focused job", () => vc.range(1).count());
+    await visit(page, "jobs", "Jobs");
+    await page.getByRole("link", { name: /the focused job/ }).focus();
+    await described("a later job", () => vc.range(1).count());
+    await page.getByRole("link", { name: /a later job/ }).waitFor();
+    expect(await page.evaluate("document.activeElement.textContent")).toContain("the focused job");
+  });
+
+  it("goes back to the position on a page that loads its details", async () => {
+    await visit(page, "computations/0", "clicks");
+    await page.getByText("Latest batches").waitFor();
+    const link = page.locator("td a").last();
+    await link.scrollIntoViewIfNeeded();
+    const position = await page.evaluate("scrollY");
+    await link.click();
+    await page.getByText("Task timeline").waitFor();
+    await page.goBack();
+    await page.getByText("Latest batches").waitFor();
+    await expect.poll(() => page.evaluate("scrollY")).toBe(position);
+  });
+
   it("puts the description of the job group before the name of a query", async () => {
     await described("the nightly report", () => session.range(3).collect());
     for (const tab of ["Jobs", "SQL"]) {
@@ -196,6 +235,8 @@ describe("a running application", () => {
       .locator("tr", { hasText: "stuck" })
       .getByRole("link", { name: /s on one row$/ })
       .click();
+    await page.getByRole("link", { name: /^Job \d+: stuck/ }).waitFor();
+    await page.getByRole("button", { name: "Cancel job" }).waitFor();
     await page.getByRole("button", { name: "Show stack" }).first().click();
     await expect.poll(mainText).toContain('record: { id: 50, city: "city 50" }');
     writeFileSync(gate, "");
