@@ -41,9 +41,9 @@ it.each([
   const rdd: RDD<unknown> = read(path);
   for (const { rows, bytes } of [await readBy(rdd), await readBy(rdd.cache())]) {
     expect(rows).toBe(ROWS);
-    // Each task of CSV or JSON also reads the first 16 KiB of the file, to describe it.
+    // Each task of CSV or JSON also reads the first 16 KiB of the file, to describe it. One reads the last 64 KiB of CSV, for totals.
     const { size } = statSync(path);
-    const extraMax = /\.(csv|json)$/.test(name) ? 7 * 16 * 1024 : size / 100;
+    const extraMax = /\.(csv|json)$/.test(name) ? (7 * 16 + (name.endsWith("csv") ? 64 : 0)) * 1024 : size / 100;
     expect(bytes - size).toSatisfy((extra: number) => extra >= 0 && extra <= extraMax);
   }
   expect(await readBy(rdd)).toEqual({ rows: ROWS, bytes: 0 });
