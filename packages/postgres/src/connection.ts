@@ -16,6 +16,8 @@ const NO_MATCHING_RULE = "28000";
 const QUOTES_ROW = ["23502", "23514"];
 /** After a failover, the address of the primary may lead to a replica for a while, which refuses writes with this SQLSTATE. */
 const READ_ONLY_TRANSACTION = "25006";
+/** PgBouncer reports a wrong user or password as a protocol violation, as it does a server that is down. */
+const POOLER_REFUSAL = /^(?:(?:SASL|password) authentication failed|no such user)/;
 
 /** These make the text of values independent of the server's and the role's settings. */
 const TRANSACTION_SETTINGS = [
@@ -159,6 +161,7 @@ export class Connection {
     const text = [`cannot ${this.#purpose}: ${reason}`, column, shownDetail, hint].filter(Boolean).join("; ");
     if (UNTRUSTED_CERTIFICATE.test(code)) return new VolleyError("UNAUTHORIZED", `${text}. ${CERTIFICATE_ADVICE}`);
     if (code === READ_ONLY_TRANSACTION && !this.#isReadOnly) return new VolleyError("POSTGRES_UNAVAILABLE", text);
+    if (code === "08P01" && POOLER_REFUSAL.test(message)) return new VolleyError("UNAUTHORIZED", text);
     if (severity !== undefined) return new VolleyError(codeOfSqlState(code), text);
     return new VolleyError(message.startsWith("SASL") ? "UNAUTHORIZED" : "POSTGRES_UNAVAILABLE", text);
   }

@@ -116,6 +116,11 @@ it("renews the lease of a staging table", async () => {
   await expect.poll(async () => 1000 * Number(await server.sql(leaseEnd))).toBeGreaterThan(Date.now() + 600_000);
 });
 
+it("reports a wrong password as UNAUTHORIZED, which is not retried", async () => {
+  const rows = postgresTable(context(), { url: pooler.url.replace(server.password, "wrong"), table: "tenants" });
+  await expect(rows.count()).rejects.toMatchObject({ code: "UNAUTHORIZED" });
+});
+
 it("hides a credential in the key that a save repeats", async () => {
   await server.sql(`CREATE TABLE keys (api_key text PRIMARY KEY); INSERT INTO keys VALUES ('${SECRET}')`);
   const rows = context().parallelize([{ api_key: SECRET }, { api_key: SECRET }], 1);
