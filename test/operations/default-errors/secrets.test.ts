@@ -52,6 +52,27 @@ it("hides the secrets of a row's URLs, in the message too", async () => {
   expect(inspect(error) + error.stack + events()).not.toContain(SECRET);
 });
 
+it("prints no secret of a cause, from a source, a stream or a failure that the script wraps", async () => {
+  const connect = (): never => {
+    throw new Error(`cannot reach postgres://app:${SECRET}@db.invalid/shop`);
+  };
+  const ids = memorySource<number>();
+  const sink = fileSink(newDirectory(), { format: "json" });
+  const query = await readStream(context(), ids).map(connect).writeStream({ sink, checkpointLocation: newDirectory() });
+  for (const fail of [
+    () => context().fromAsyncIterable(connect).count(),
+    () => feed(query, ids, [1]),
+    () => context().range(0, 1).map(connect).count(),
+  ]) {
+    const error = await fail().catch((error) => error);
+    expect(error.cause.message).toContain(SECRET);
+    // Node prints an uncaught error without custom inspection.
+    const uncaught = inspect(new Error("the job has failed", { cause: error }), { customInspect: false, depth: 5 });
+    expect(uncaught).toContain("cannot reach postgres://db.invalid/shop");
+    expect(uncaught + inspect(error)).not.toContain(SECRET);
+  }
+});
+
 it("gives the position of a ragged CSV line, and none of its values", async () => {
   const path = join(newDirectory(), "users.csv");
   mkdirSync(dirname(path), { recursive: true });

@@ -7,6 +7,7 @@
 
 import { userFrames } from "./call-sites/user-frames.js";
 import { hideCredentials } from "./text/credentials.js";
+import { holdsCredentials } from "./text/holds-credentials.js";
 import { stripTerminalEscapes } from "./text/terminal-text.js";
 import type { DefaultErrorCode } from "./warning-codes.js";
 
@@ -372,6 +373,7 @@ export class VolleyError extends Error {
     // constructor throw.
     Object.defineProperty(this, "details", { __proto__: null, value: options.details ?? {} } as PropertyDescriptor);
     Object.defineProperty(this, BRAND, { __proto__: null, value: true } as PropertyDescriptor);
+    if (options.cause !== undefined && holdsCredentials(options.cause)) keepCauseUnprinted(this, options.cause);
     if (errorDefinition(code).blame !== "engine") trimStackToUserFrames(this);
   }
 
@@ -388,6 +390,15 @@ export class VolleyError extends Error {
       return false;
     }
   }
+}
+
+/** Node calls no getter when it prints an error. A custom inspection would not do, since uncaught errors are printed without it. */
+function keepCauseUnprinted(error: VolleyError, given: unknown): void {
+  let cause = given;
+  const set = (value: unknown) => {
+    cause = value;
+  };
+  Object.defineProperty(error, "cause", { __proto__: null, get: () => cause, set } as PropertyDescriptor);
 }
 
 /** Messages quote rows, file names and the reports of other hosts, and most end up in a terminal. */

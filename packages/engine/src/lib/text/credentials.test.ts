@@ -37,12 +37,24 @@ it.each([
   ["at readSecret:12", "at readSecret:12"],
   ["{ db: 'postgres://app:x@db/shop', n: 2 }", "{ db: 'postgres://db/shop', n: 2 }"],
   ['"{\\"url\\":\\"https://h/a?Signature=x\\"}"', '"{\\"url\\":\\"https://h/a?[hidden]\\"}"'],
+  ["GET https://h/items?page=2&q=tea gave 500", "GET https://h/items?page=2&q=tea gave 500"],
+  ["https://h/a?key=x&id=7&pin=1234&page=2", "https://h/a?id=7&page=2&[hidden]"],
+  ["https://h/a?id=0123456789abcdef", "https://h/a?[hidden]"],
+  ["https://h/a?page=2#code=x", "https://h/a?[hidden]"],
+  ['{"pass":71.5} bypass=1 pass=2', '{"pass":71.5} bypass=1 pass=2'],
+  ['{"pass":1234,"db_pass":71} pass=1234', '{"pass":[hidden],"db_pass":[hidden]} pass=[hidden]'],
   ["Server=db;Password=x;Port=1", "Server=db;Password=[hidden];Port=1"],
   ['Key (id, "api_key")=(7, a(b)) already exists.', 'Key (id, "api_key")=([hidden]) already exists.'],
   ["Key (id)=(7) already exists.", "Key (id)=(7) already exists."],
 ])("hides the credentials of %s", (text, expected) => {
   expect(hideCredentials(text)).toBe(expected);
   expect(hideCredentials(expected)).toBe(expected);
+});
+
+it("shows the score in a field named pass", () => {
+  expect(describeRecord([{ pass: 71 }, { pass: "71" }, { pass: 1234 }])).toBe(
+    '[{ pass: 71 }, { pass: "71" }, { pass: [hidden] }]',
+  );
 });
 
 it("hides a password in which a long value would be cut off", () => {

@@ -9,6 +9,8 @@ const CREDENTIAL_NAME =
   /(?:pass(?:word|wd|phrase)(?:hash)?|^pwd|secret|credentials?|authorization|cookie|(?:api|access|private|secret|account|signing|encryption)key|(?:api|access|auth|bearer|refresh|session)token)$/;
 /** `pass` is a word of its own in `smtp_pass` and `dbPass`, but not in `bypass`. */
 const PASS = /(?:^|[^a-z])pass$|Pass$|(?:^|[^A-Z])PASS$/;
+/** The value of a bare `pass` that is a score or the number of a round. */
+const SCORE = /^\d{1,3}(?:\.\d+)?$/;
 /** A shorter `token` is probably a word of a text. */
 const TOKEN_LENGTH_MIN = 16;
 
@@ -18,19 +20,26 @@ const FIELD_NAME = /(?<![\w-])([\w-]{3,64})(?:\\*["'])?\s?:\s?(?=\\*["'`]|-?\d)/
 const FIELD_VALUE = /-?\d[\d.]*|\\"(?:\\\\\\.|\\[^"]|[^\\\n])*(?:\\")?|(["'`])(?:\\.|(?!\1)[^\\\n])*\1?/y;
 
 const URL_PATTERN = /(?<![a-z0-9+])[a-z][a-z0-9+]{0,15}:\/\/[^\s"`<>]+/gi;
+/** Any other parameter of a query may be a key or a signature, and so may a longer value. */
+const PLAIN_PARAMETER =
+  /^(?:page|per_?page|page_?size|limit|offset|id|q|query|search|sort|order|lang|format|date|from|to)=[^#;=?]{0,15}$/i;
 /**
  * The signature of an Azure SAS, and the secrets of connection strings. One in quotes, or in ODBC's braces, is hidden with
  * the rest of its line, because a message may have escaped it or cut it off.
  */
-const ASSIGNED_SECRET = /\b(sig|AccountKey|SharedAccessKey|password|pass|pwd)=(?:\\*["'{].*|[^\s&;"'`]+)/gi;
+const ASSIGNED_SECRET = /\b(sig|AccountKey|SharedAccessKey|password|pass|pwd)=(\\*["'{].*|[^\s&;"'`]+)/gi;
 /** PostgreSQL's detail for a violated constraint, as in `Key (tenant, api_key)=(7, abc) already exists.` */
 const KEY_VALUES = /\b(key \((.{1,500}?)\) ?= ?)\((.*\)|.*)/gi;
 
-/** `text` is the field's value, if that is a string. */
+/** `text` is the field's value, if that is a string or a number. */
 export function isCredential(name: string, text = ""): boolean {
   const letters = name.toLowerCase().replace(/[^a-z]/g, "");
-  if (letters.endsWith("pass")) return PASS.test(name);
+  if (letters.endsWith("pass")) return PASS.test(name) && !isScore(name, text);
   return CREDENTIAL_NAME.test(letters) || (letters.endsWith("token") && text.length >= TOKEN_LENGTH_MIN);
+}
+
+function isScore(name: string, text: string): boolean {
+  return name.toLowerCase() === "pass" && SCORE.test(text);
 }
 
 /**
@@ -48,13 +57,18 @@ export function hideCredentials(text: string): string {
 /** The part of `hideCredentials` for URLs and connection strings, which also suits names. */
 export function hideInAddresses(given: string): string {
   const text = given.includes("://") ? given.replace(URL_PATTERN, hideInUrl) : given;
-  return text.includes("=") ? text.replace(ASSIGNED_SECRET, `$1=${HIDDEN}`) : text;
+  const hideValue = (all: string, name: string, value: string) => (isScore(name, value) ? all : `${name}=${HIDDEN}`);
+  return text.includes("=") ? text.replace(ASSIGNED_SECRET, hideValue) : text;
 }
 
 /** Keeps the fragment, which links to the documentation have, and a question mark that is part of a glob. */
 function hideInUrl(url: string): string {
   const withoutUser = url.includes("@") ? withoutSecrets(url) : url;
-  return withoutUser.replace(/^(https?:[^?]*|[^?]*(?=\?.*=))\?[^']*[^'\\]/i, `$1?${HIDDEN}`);
+  return withoutUser.replace(/^(https?:[^?]*|[^?]*(?=\?.*=))\?([^']*[^'\\])/i, (_, address: string, query: string) => {
+    const parameters = query.split("&");
+    const shown = parameters.filter((parameter) => PLAIN_PARAMETER.test(parameter));
+    return `${address}?${(shown.length < parameters.length ? [...shown, HIDDEN] : shown).join("&")}`;
+  });
 }
 
 function hideFields(text: string): string {

@@ -96,7 +96,7 @@ function describeObject(value: object, depth: number, style: Style): string {
 /** That a credential is missing is no secret, and may be the cause of the failure. */
 function isSecret(name: string, value: unknown): boolean {
   if (value === null || value === undefined || value === "" || typeof value === "boolean") return false;
-  return isCredential(name, typeof value === "string" ? value : "");
+  return isCredential(name, typeof value === "string" || typeof value === "number" ? String(value) : "");
 }
 
 function nameInstance(value: object): string {
