@@ -41,6 +41,7 @@ const READERS: Readonly<Record<string, string>> = {
   "formats/src/delta/log-cleanup.ts": "the age of log files",
   "formats/src/delta/vacuum.ts": "the age of removed files",
   "storage/src/cloud/vended-credentials.ts": "credentials are valid until a date",
+  "storage/src/local/leftovers.ts": "the age of a draft that another host has abandoned",
   "storage/src/commit/lease.ts": "the lease of another host on an output",
   "streaming/src/query/query-execution.ts": "processing time, which triggers and timeouts are defined by",
 };

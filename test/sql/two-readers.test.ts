@@ -34,7 +34,7 @@ const CSV: [body: string, Readers][] = [
   ["15e-1,x\n", "neither"],
   ['1,"x\n', "neither"],
   ["1,x\r\n2,y\n", "both"],
-  ["1,x,\n", "names"],
+  ["1,x,\n", "both"],
   ['1,"x" \n', "names"],
 ];
 const JSON_LINES: [body: string, Readers][] = [

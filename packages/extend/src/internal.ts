@@ -111,7 +111,6 @@ export {
   singleByteDecoder,
   type TextDecoding,
   type TimeClass,
-  timeClassOf,
   timeOfDate,
   toUtf8,
   typeOfKey,

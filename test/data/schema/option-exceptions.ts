@@ -37,6 +37,12 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   },
   {
     direction: "read",
+    options: ["pathGlobFilter", "basePath", "recursiveFileLookup"],
+    notIn: ["RDDs", "streams"],
+    why: "They serve programs that are ported from Spark's DataFrames. Use a pattern as the path.",
+  },
+  {
+    direction: "read",
     options: ["mergeSchema"],
     notIn: ["RDDs", "streams"],
     why: "Use a schema with optional fields.",

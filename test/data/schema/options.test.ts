@@ -60,7 +60,7 @@ interface ReadCase {
   readonly rows?: readonly object[];
   /** The contents of the file, if they are not the usual ones. */
   readonly text?: string | Buffer;
-  /** What the reader fails with, where success needs a server. */
+  /** What the reader fails with, where success needs a server or other files. */
   readonly fails?: RegExp;
 }
 
@@ -74,7 +74,13 @@ const PATH_COLUMN: ReadCase = {
   options: { pathColumn: "file" },
   rows: ROWS.map((row) => ({ ...row, file: expect.stringMatching(/path-\d+\/part-0/) })),
 };
-const READ_FILES: ReadCase[] = [PATH_COLUMN, { options: { includeHidden: true } }];
+const READ_FILES: ReadCase[] = [
+  PATH_COLUMN,
+  { options: { includeHidden: true } },
+  { options: { pathGlobFilter: "*.txt" }, fails: /no file has a name that matches/ },
+  { options: { basePath: "elsewhere" }, fails: /is not below the basePath/ },
+  { options: { recursiveFileLookup: true } },
+];
 const READ_TABLE = [...READ_COLUMNS, { options: { allowedRoots: ["elsewhere"] } }];
 const ZURICH = [{ city: "Zürich" }];
 

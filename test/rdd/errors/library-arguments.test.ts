@@ -22,7 +22,10 @@ const ENTRIES = { cluster, consensus, graph, mapreduce, ml, postgres, sql, strea
 const VARIADIC = new Set(
   `coalesce createMap concat countDistinct expr identifier isin partitionBy orderBy select drop describe dropDuplicates repartition
   groupBy rollup cube union sql sparkSql sparkExpr concatWs greatest least array
-  dropFields selectExpr toDF summary arraysZip formatString mapConcat`.split(/\s+/),
+  dropFields selectExpr toDF summary arraysZip formatString mapConcat struct agg sort sortWithinPartitions repartitionByRange Column.alias CaseWhen.alias
+  GroupedData.sum GroupedData.avg GroupedData.min GroupedData.max PivotedData.sum PivotedData.avg PivotedData.min PivotedData.max`.split(
+    /\s+/,
+  ),
 );
 
 type Callable = readonly [name: string, owner: object, call: Function];
@@ -41,7 +44,9 @@ function callablesOf(owner: object, target: object | null = owner): Callable[] {
 }
 
 async function expectChecks(target: object): Promise<void> {
-  const callables = callablesOf(target).filter(([name]) => !VARIADIC.has(name));
+  const callables = callablesOf(target).filter(
+    ([name, owner]) => !VARIADIC.has(name) && !VARIADIC.has(`${owner.constructor.name}.${name}`),
+  );
   expect(callables).not.toEqual([]);
   for (const [name, owner, call] of callables) {
     const outcome = await (async () => call.apply(owner, new Array(12).fill("surplus")))().catch((error) => error);
@@ -91,7 +96,7 @@ it("union and range use all their arguments", async () => {
 
 it.each<[string, object, unknown[]]>([
   ["select", session.range(1), [() => ({}), "id"]],
-  ["orderBy", session.range(1), [() => [], "id"]],
+  ["orderBy", session.range(1), ["id", { ascending: false }]],
   ["union", session.range(1), [session.range(1), "all"]],
   ["show", session.range(1), [{}, { truncate: false }]],
   ["sql", session, ["select $a", { a: 1 }, { b: 2 }]],

@@ -31,7 +31,6 @@ export {
   dateOfTime,
   epochNanosecondsOf,
   type TimeClass,
-  timeClassOf,
   timeOfDate,
 } from "@volley/engine/lib/values/time-classes.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
