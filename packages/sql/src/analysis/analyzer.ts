@@ -16,6 +16,7 @@ import { parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree
 import { containsVariant, encode } from "../types/exchange-encoding.js";
 import { bindStatement, type Parameters } from "../types/parameters.js";
 import { describeType, type Field } from "../types/sql-type.js";
+import { printInPieces } from "./deep-trees.js";
 import { FUNCTIONS } from "./function-catalog.js";
 
 /** These optimizers would build statistics of one moment, or intermediate states of their own, into the plan. */
@@ -196,7 +197,11 @@ export class Analyzer {
     );
   }
 
-  async print(trees: readonly QueryTree[]): Promise<string[]> {
+  print(trees: readonly QueryTree[]): Promise<string[]> {
+    return printInPieces(trees, (pieces) => this.#print(pieces));
+  }
+
+  async #print(trees: readonly QueryTree[]): Promise<string[]> {
     const api = duckdb();
     const rows = await this.query("SELECT json_deserialize_sql(unnest($trees))", {
       values: { trees: api.listValue(trees.map(stringifyTree)) },
