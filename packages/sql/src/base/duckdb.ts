@@ -134,6 +134,13 @@ export function executionError(error: unknown): VolleyError {
   if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
   if (text.startsWith(DEFAULT_IGNORED_MARK))
     return new VolleyError("DEFAULT_IGNORED", text.slice(DEFAULT_IGNORED_MARK.length));
+  // DuckDB limits its spills to the free space of their disk, and reports that limit as one of memory.
+  if (kind === "Out of Memory" && text.startsWith("failed to offload"))
+    return new VolleyError(
+      "OUTPUT_FAILED",
+      "the disk has no space for the temporary files of a query. Free some, or choose another disk with localDir (on a cluster host, --dir)",
+      { details: { isHostFault: true } },
+    );
   if (kind === "Out of Memory") {
     const advice = "Raise executorMemoryMiB or shufflePartitions, use fewer slots, or lower maxPartitionBytes";
     return new VolleyError("OUT_OF_MEMORY", `DuckDB ran out of memory: ${text.split("\n")[0]}. ${advice}`);
