@@ -74,7 +74,10 @@ export async function pivot(
     );
     return computed.map(({ name, value: result, declared }, index): Item => {
       const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
-      const cell = template([result, isValue], (x, test) => `first(${x}) FILTER (WHERE ${test})`, ["aggregate"]);
+      // With FILTER, DuckDB would keep a copy of every cell's operand for each cell.
+      const cell = template([result, isValue], (x, test) => `any_value(CASE WHEN ${test} THEN ${x} END)`, [
+        "aggregate",
+      ]);
       const filled = template<Bound>(
         [isValue, cell, { kind: "column", id: `${EMPTY}${index}` }],
         (test, found, empty) => `CASE WHEN bool_or(${test}) THEN ${found} ELSE first(${empty}) END`,

@@ -15,7 +15,7 @@ import { type Scope, visibleColumns, withIds } from "../frame/columns.js";
 import { type Frame, type FrameColumn, type NamedFrame, type ScanFrame, wholeFootprint } from "../frame/node.js";
 import { withOrigin } from "../frame/origins.js";
 import { namedScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
-import { mayVary } from "../frame/share.js";
+import { isRepetitive, mayVary } from "../frame/share.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
 import type { Action, RegisteredFunction, Table } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
@@ -59,6 +59,9 @@ export interface QueryNode {
   /** Set while the DataFrame is cached. The function returns undefined if the query has to be computed instead. */
   cached?: ((builder: QueryBuilder) => Promise<StoredFrame | undefined>) | undefined;
 }
+
+/** In one query, each source is a common table, which counts twice toward DuckDB's limit of nesting. */
+const WHOLE_SOURCES_MAX = 200;
 
 const GENERATED_NAME = new RegExp(`${GENERATED_PREFIX}(?:p|udf_)\\d+_(?:call)?`, "g");
 
@@ -133,7 +136,7 @@ export class QueryBuilder {
     const { columns } = frame;
     // Each plan reads the clock once.
     const readsClockTwice = isPlannedApart && hasTrait(wholeFootprint(frame), "clock");
-    if (!readsClockTwice && !(await mayVary(frame, this))) return frame;
+    if (!readsClockTwice && !isRepetitive(frame) && !(await mayVary(frame, this))) return frame;
     if (!isPlannedApart || this.action.isDryRun)
       return { kind: "shared", input: frame, name: `${GENERATED_PREFIX}shared_${this.#sharedCount++}_`, columns };
     return this.storedFrame({
@@ -350,6 +353,7 @@ export class QueryBuilder {
   reasonToDistribute(): string | undefined {
     if (this.callsFunctions) return "it calls a JavaScript function";
     if (this.#readsCache) return "it reads a cache";
+    if (this.#tables.size > WHOLE_SOURCES_MAX) return `it reads more than ${WHOLE_SOURCES_MAX} sources`;
     return [...this.#tables.values()].map(({ whole }) => whole).find((whole) => typeof whole === "string");
   }
 

@@ -66,6 +66,11 @@ function isPlain(node: Bound): boolean {
   return !isCostly && node.kind !== "lambda" && footprintOf(node).traits.size === 0 && childrenOf(node).every(isPlain);
 }
 
+/** Whether each column that an expression reads is one of its operands, and not part of a text or a lambda. */
+function showsAllColumns(node: Bound): boolean {
+  return node.kind !== "lambda" && node.kind !== "fragment" && childrenOf(node).every(showsAllColumns);
+}
+
 function sizeOf(node: Bound): number {
   return childrenOf(node).reduce((size, child) => size + sizeOf(child), 1);
 }
@@ -79,7 +84,11 @@ function rebase(nodes: readonly Bound[], below: SelectFrame): Bound[] | undefine
     return value === undefined ? inputIds.has(id) : value.kind !== "column" || value.id.toLowerCase() !== id;
   };
   const substitute = (node: Bound): Bound => {
-    if (node.kind === "column") return idToValue.get(node.id.toLowerCase()) ?? node;
+    if (node.kind === "column") {
+      const value = idToValue.get(node.id.toLowerCase()) ?? node;
+      // Some functions name their results after their operands.
+      return value.kind === "column" ? { ...value, name: node.name } : value;
+    }
     return "operands" in node ? { ...node, operands: node.operands.map(substitute) } : node;
   };
   // A parameter on its own takes its type from the expression around it, which a column does not.
@@ -97,7 +106,8 @@ function rebase(nodes: readonly Bound[], below: SelectFrame): Bound[] | undefine
       isPlain(node) &&
       changed.every((id) => isSubstitutable(idToValue.get(id))) &&
       sizeOf(value) <= MAX_SUBSTITUTED_NODES;
-    if (changed.length > 0 && !isPassed && !canSubstitute()) return undefined;
+    const isRenamed = () => changed.every((id) => idToValue.get(id)?.kind === "column") && showsAllColumns(node);
+    if (changed.length > 0 && !isPassed && !isRenamed() && !canSubstitute()) return undefined;
     for (const id of changed) used.add(id);
     rebased.push(value);
   }

@@ -5,6 +5,8 @@ import type { Table } from "../sources/table.js";
 import { containsType, type Field, isFloat } from "../types/sql-type.js";
 import { type Frame, framesIn, inputsOf, ownFootprint, type ScanFrame } from "./node.js";
 
+const COPIES_MAX = 4;
+
 /** What the query knows of its frames. */
 interface Sources {
   describe(frame: Frame): Promise<Field[]>;
@@ -20,6 +22,24 @@ export async function mayVary(root: Frame, sources: Sources): Promise<boolean> {
     if (hasTrait(footprint, "sum") && (await hasFloats(frame, sources))) return true;
   }
   return false;
+}
+
+/** Whether the text of a frame has its sources many times over. Each repetition of such a frame would double the query. */
+export function isRepetitive(root: Frame): boolean {
+  const frameToSources = new Map<Frame, number>();
+  let distinct = 0;
+  for (const frame of framesIn(root)) {
+    const inputs = frame.kind === "shared" ? [] : inputsOf(frame);
+    if (inputsOf(frame).length === 0) distinct++;
+    frameToSources.set(
+      frame,
+      Math.max(
+        1,
+        inputs.reduce((sum, input) => sum + (frameToSources.get(input) as number), 0),
+      ),
+    );
+  }
+  return (frameToSources.get(root) as number) >= COPIES_MAX * distinct;
 }
 
 /** Whether a node reads or returns floating-point numbers. */
