@@ -50,9 +50,10 @@ async function savedRows(output: string): Promise<unknown> {
   const [extension] = readdirSync(output).flatMap((name) => /^part.*(\.\w+)$/.exec(name)?.[1] ?? []);
   const numbers = "COLUMNS('^(year|month|day|.*_time|.*_delay|flight|distance|hour|minute)$')::BIGINT";
   const result = await connection.runAndReadAll(`SELECT count(*),
-      sum(hash(${numbers}, carrier, tailnum, origin, dest, epoch(time_hour::TIMESTAMPTZ)))
+      sum(hash(${numbers}, carrier, tailnum, origin, dest, epoch(time_hour::TIMESTAMPTZ))) AS "\\0"
     FROM ${sqlText(join(output, `part*${extension}`))}`);
-  return result.getRowsJS();
+  // Spark sorts the columns of JSON by name.
+  return result.getRowObjectsJS();
 }
 
 function timeOnce(command: Command): Promise<Timing> {
