@@ -2,9 +2,10 @@
 
 import type { StoredColumn } from "../write/column-buffers.js";
 import { COLUMNAR_BATCH_BYTES, type FormatWriter, type WriteSettings } from "../write/format-writer.js";
+import { recordBatchOf } from "./arrow-arrays.js";
 import { arrowLeafTypes, arrowSchema } from "./arrow-types.js";
 import { loadArrow } from "./load-arrow.js";
-import { arrowRowBuffer, recordBatchOf } from "./row-buffer.js";
+import { arrowRowBuffer } from "./row-buffer.js";
 
 export function arrowWriter({ columns, partitionBy, compression }: WriteSettings): FormatWriter<StoredColumn> {
   const arrow = loadArrow();

@@ -20,10 +20,10 @@ import {
   type ZodSchema,
 } from "volley/schema";
 import { isJsonColumn } from "../base/json-columns.js";
+import { recordBatchOf, takeStored } from "./arrow-arrays.js";
 import { ARROW, arrowLeafTypes, arrowSchema } from "./arrow-types.js";
-import { batchBuilder } from "./build-batch.js";
 import { type Arrow, applicationArrow, type ImportArrow } from "./load-arrow.js";
-import { fieldsEncoder } from "./stored-values.js";
+import { structColumn } from "./stored-values.js";
 
 /** Large partitions are split, because a batch holds at most 2 GiB of strings or bytes per column. */
 const BATCH_ROWS_MAX = 65_536;
@@ -101,15 +101,17 @@ function columnsOf(type: ValueType): readonly Column[] {
 }
 
 function builderFor(arrow: Arrow, schema: Schema): BuildTable {
-  const encodeFields = fieldsEncoder(arrow, new arrow.Struct(schema.fields), "");
+  const { buffer, append } = structColumn({ arrow, size: { bytes: 0 } }, new arrow.Struct(schema.fields), "");
   const [only] = schema.fields.length === 1 ? schema.fields : [];
-  const encode = (row: unknown) => encodeFields(only !== undefined && isCell(arrow, row, only) ? [row] : row);
-  const build = batchBuilder(arrow, schema);
+  const build = (rows: readonly unknown[]) => {
+    for (const row of rows) append(only !== undefined && isCell(arrow, row, only) ? [row] : row);
+    return recordBatchOf(arrow, schema, takeStored(buffer));
+  };
   return (read) => {
     const batches = [];
     for (const rows of read()) {
       for (let start = 0; start < rows.length; start += BATCH_ROWS_MAX)
-        batches.push(build(rows.slice(start, start + BATCH_ROWS_MAX).map(encode)));
+        batches.push(build(rows.slice(start, start + BATCH_ROWS_MAX)));
     }
     // A Table without batches has no columns to get, and loses its schema when it is serialized.
     return new arrow.Table(schema, batches.length > 0 ? batches : [build([])]);

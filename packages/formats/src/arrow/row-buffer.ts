@@ -1,6 +1,6 @@
 /** Checks rows against the column types of a Parquet or Arrow file, and appends their values straight to Arrow's buffers. */
 
-import type { Data, DataType, RecordBatch, Schema, Struct } from "apache-arrow";
+import type { DataType, Schema } from "apache-arrow";
 import {
   childPath,
   entriesOf,
@@ -12,32 +12,17 @@ import {
   type ValueType,
 } from "volley/schema";
 import { compileCached } from "../base/generated-code.js";
-import {
-  BytesBuffer,
-  type ColumnBuffer,
-  FixedBuffer,
-  ListBuffer,
-  type Size,
-  type StoredColumn,
-  StructBuffer,
-} from "../write/column-buffers.js";
+import { ListBuffer, type StoredColumn, StructBuffer } from "../write/column-buffers.js";
 import { type LeafType, scalarEncoder, valueMismatch } from "../write/column-values.js";
 import type { RowBuffer } from "../write/format-writer.js";
 import { requireFields, requireRecord, rowMismatch, unsavableRow } from "../write/row-mismatch.js";
+import { type Builder, type Column, leafColumn } from "./arrow-arrays.js";
 import type { Arrow } from "./load-arrow.js";
 
-/** `append` throws INVALID_DATA for a value that does not fit. */
-interface Column {
-  readonly buffer: ColumnBuffer;
-  append(value: unknown): void;
-}
-
-interface Builder {
-  readonly arrow: Arrow;
-  readonly size: Size;
-}
-
-/** `schema` has the Arrow types of `columns`. Rows may also have the fields of `partitionBy`, which are not stored. */
+/**
+ * `schema` has the Arrow types of `columns`. Rows may also have the fields of `partitionBy`, which are not stored. `add` throws
+ * INVALID_DATA for a value that does not fit.
+ */
 export function arrowRowBuffer(
   arrow: Arrow,
   schema: Schema,
@@ -66,33 +51,6 @@ export function arrowRowBuffer(
       size.bytes = 0;
     },
   };
-}
-
-/** The batch shares the memory of `rows`. */
-export function recordBatchOf(arrow: Arrow, schema: Schema, rows: StoredColumn): RecordBatch {
-  return new arrow.RecordBatch(schema, dataOf(arrow, new arrow.Struct(schema.fields), rows) as Data<Struct>);
-}
-
-function dataOf(arrow: Arrow, type: DataType, { valid, values, offsets, children = [] }: StoredColumn): Data {
-  const inner = children.map((child, at) => dataOf(arrow, type.children[at]!.type, child));
-  let nullCount = 0;
-  for (let at = 0; at < valid.length; at++) nullCount += 1 - valid[at]!;
-  const data = arrow.DataType.isBool(type) ? packBits(values as Uint8Array) : values;
-  const buffers = { nullBitmap: nullCount === 0 ? undefined : packBits(valid), valueOffsets: offsets, data };
-  return arrow.makeData({
-    type,
-    length: valid.length,
-    nullCount,
-    ...buffers,
-    children: inner,
-    child: inner[0],
-  } as never);
-}
-
-function packBits(flags: Uint8Array): Uint8Array {
-  const bits = new Uint8Array(Math.ceil(flags.length / 64) * 8);
-  for (let at = 0; at < flags.length; at++) bits[at >> 3] = bits[at >> 3]! | (flags[at]! << (at & 7));
-  return bits;
 }
 
 function columnOf(builder: Builder, type: ValueType, arrowType: DataType, path: string): Column {
@@ -219,33 +177,19 @@ function mapColumn(builder: Builder, type: ValueType & { kind: "map" }, { childr
   return { buffer, append };
 }
 
-function scalarColumn({ arrow, size }: Builder, type: LeafType, arrowType: DataType, path: string): Column {
-  const { DataType: is } = arrow;
+function scalarColumn(builder: Builder, type: LeafType, arrowType: DataType, path: string): Column {
+  const { buffer, append } = leafColumn(builder, arrowType);
   const encode = scalarEncoder(type);
   const isTime = type.kind !== "decimal" && (type.stored?.includes("timestamp") ?? type.kind === "date");
   const report = isTime ? savedTimeReporter(path) : undefined;
-  const column = <B extends ColumnBuffer, V>(buffer: B, add: (buffer: B, encoded: V) => void): Column => ({
+  const isBinaryUuid = builder.arrow.DataType.isFixedSizeBinary(arrowType);
+  return {
     buffer,
     append(value) {
       const encoded = encode(value);
       if (encoded === undefined) throw valueMismatch(path, type, value);
       report?.(value);
-      add(buffer, encoded as V);
+      append(isBinaryUuid ? Buffer.from((encoded as string).replaceAll("-", ""), "hex") : encoded);
     },
-  });
-  if (is.isUtf8(arrowType)) return column(new BytesBuffer(size), (to, text: string) => to.addText(text));
-  if (is.isBinary(arrowType)) return column(new BytesBuffer(size), (to, bytes: Uint8Array) => to.addBytes(bytes));
-  if (is.isBool(arrowType)) return column(new FixedBuffer(size, Uint8Array), (to, flag) => to.add(flag ? 1 : 0));
-  if (is.isDecimal(arrowType))
-    return column(new FixedBuffer(size, Uint32Array, 4), (to, unscaled: bigint) => to.addElements(wordsOf(unscaled)));
-  if (is.isFixedSizeBinary(arrowType))
-    return column(new FixedBuffer(size, Uint8Array, 16), (to, uuid: string) =>
-      to.addElements(Buffer.from(uuid.replaceAll("-", ""), "hex")),
-    );
-  return column(new FixedBuffer(size, arrowType.ArrayType), (to, number: number | bigint) => to.add(number));
-}
-
-/** Arrow stores a decimal as an integer of 128 bits in little-endian two's complement. */
-function wordsOf(unscaled: bigint): number[] {
-  return [0n, 32n, 64n, 96n].map((shift) => Number(BigInt.asUintN(32, unscaled >> shift)));
+  };
 }

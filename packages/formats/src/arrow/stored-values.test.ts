@@ -1,9 +1,18 @@
 import * as arrow from "apache-arrow";
 import { expect, it } from "vitest";
-import { fieldsEncoder } from "./stored-values.js";
+import { recordBatchOf, takeStored } from "./arrow-arrays.js";
+import { structColumn } from "./stored-values.js";
 
 const field = (name, type = new arrow.Int32(), nullable = false) => new arrow.Field(name, type, nullable);
-const encoder = (...fields) => fieldsEncoder(arrow, new arrow.Struct(fields), "");
+
+function encoder(...fields) {
+  const { buffer, append } = structColumn({ arrow, size: { bytes: 0 } }, new arrow.Struct(fields), "");
+  return (row) => {
+    append(row);
+    const batch = recordBatchOf(arrow, new arrow.Schema(fields), takeStored(buffer));
+    return JSON.parse(JSON.stringify(batch.get(0).toArray()));
+  };
+}
 
 it("takes fields by name or position, and refuses what does not fit", () => {
   const encode = encoder(field("a"), field("b", new arrow.FixedSizeList(2, field("item")), true));

@@ -1,58 +1,69 @@
-/** Checks values against any Arrow type for `toArrow`, and converts them to the form that build-batch.ts takes. */
+/** Checks values against any Arrow type for `toArrow`, and appends them to column buffers. */
 
 import type { DataType, Dictionary, Field, Struct } from "apache-arrow";
 import { VolleyError } from "volley";
-import { KeyMap } from "volley/extend";
 import { describeValueAt } from "volley/internal";
 import { childPath, entriesOf, fieldOf, isRecord, kindOf } from "volley/schema";
-import type { Arrow } from "./load-arrow.js";
+import { ListBuffer, StructBuffer } from "../write/column-buffers.js";
+import { type Builder, type Column, DictionaryBuffer, leafColumn } from "./arrow-arrays.js";
 import { scalarRule } from "./scalar-values.js";
-
-/** Throws INVALID_DATA if the value does not fit. */
-type Encoder = (value: unknown) => unknown;
 
 /**
  * Takes the fields of objects by name and those of arrays by position. Throws INVALID_ARGUMENT if a type is not
- * supported.
+ * supported. `append` throws INVALID_DATA if a value does not fit.
  */
-export function fieldsEncoder(arrow: Arrow, type: Struct, path: string): (value: unknown) => unknown[] {
+export function structColumn(builder: Builder, type: Struct, path: string): Column {
   const names = type.children.map(({ name }) => name);
   const known = new Set(names);
   if (known.size < names.length) throw invalidSchema(`the schema has duplicate field names among ${names.join(", ")}`);
-  const encoders = type.children.map((field) => fieldEncoder(arrow, field, childPath(path, field.name)));
-  return (value) => {
-    if (Array.isArray(value) && value.length === names.length) return encoders.map((encode, at) => encode(value[at]));
+  const columns = type.children.map((field) => fieldColumn(builder, field, childPath(path, field.name)));
+  const buffer = new StructBuffer(
+    builder.size,
+    columns.map((column) => column.buffer),
+  );
+  const fieldsOf = (value: unknown): unknown[] => {
+    if (Array.isArray(value) && value.length === names.length) return value;
     if (!isRecord(value)) throw mismatch(path, value, type, `an object or an array of length ${names.length}`);
     for (const name of Object.keys(value)) {
       if (known.has(name) || value[name] === undefined) continue;
       throw invalidValue(childPath(path, name), value[name], "but is not in the schema; add it, or remove it with map");
     }
-    return encoders.map((encode, at) => encode(fieldOf(value, names[at]!)));
+    return names.map((name) => fieldOf(value, name));
+  };
+  const append = (value: unknown) => {
+    const fields = fieldsOf(value);
+    for (let at = 0; at < fields.length; at++) columns[at]!.append(fields[at]);
+    buffer.end();
+  };
+  return { buffer, append };
+}
+
+function fieldColumn(builder: Builder, field: Field, path: string): Column {
+  const { buffer, append } = presentColumn(builder, field.type, path);
+  return {
+    buffer,
+    append(value) {
+      if (value !== null && value !== undefined) append(value);
+      else if (field.nullable) buffer.addNull();
+      else throw invalidValue(path, value, "but is not nullable");
+    },
   };
 }
 
-function fieldEncoder(arrow: Arrow, field: Field, path: string): Encoder {
-  const encode = presentValueEncoder(arrow, field.type, path);
-  return (value) => {
-    if (value !== null && value !== undefined) return encode(value);
-    if (field.nullable) return null;
-    throw invalidValue(path, value, "but is not nullable");
-  };
-}
-
-function presentValueEncoder(arrow: Arrow, type: DataType, path: string): Encoder {
-  const { DataType: is } = arrow;
-  if (is.isStruct(type)) {
-    const encode = fieldsEncoder(arrow, type, path);
-    return (value) => Object.fromEntries(encode(value).map((field, at) => [type.children[at]!.name, field]));
-  }
-  if (is.isMap(type)) return listEncoder(arrow, type, path, "a Map or an object", entriesOf);
-  if (is.isList(type) || is.isLargeList(type)) return listEncoder(arrow, type, path, "an array", itemsOf);
+/** Its `append` is not called for null. */
+function presentColumn(builder: Builder, type: DataType, path: string): Column {
+  const { DataType: is } = builder.arrow;
+  if (is.isStruct(type)) return structColumn(builder, type, path);
+  if (is.isMap(type)) return listColumn(builder, type, path, "a Map or an object", entriesOf);
+  if (is.isList(type) || is.isLargeList(type)) return listColumn(builder, type, path, "an array", itemsOf);
   if (is.isFixedSizeList(type)) {
     const exactItems = (value: unknown) => (itemsOf(value)?.length === type.listSize ? itemsOf(value) : undefined);
-    return listEncoder(arrow, type, path, `an array of length ${type.listSize}`, exactItems);
+    return listColumn(builder, type, path, `an array of length ${type.listSize}`, exactItems);
   }
-  return is.isDictionary(type) ? dictionaryEncoder(arrow, type, path) : scalarEncoder(arrow, type, path);
+  if (is.isDictionary(type)) return dictionaryColumn(builder, type, path);
+  const encode = scalarEncoder(builder, type, path);
+  const { buffer, append } = leafColumn(builder, type);
+  return { buffer, append: (value) => append(encode(value)) };
 }
 
 function itemsOf(value: unknown): unknown[] | undefined {
@@ -60,29 +71,32 @@ function itemsOf(value: unknown): unknown[] | undefined {
 }
 
 /** Arrow stores a map as a list of `[key, value]` structs. */
-function listEncoder(arrow: Arrow, type: DataType, path: string, expected: string, items: typeof itemsOf): Encoder {
-  const encodeItem = fieldEncoder(arrow, type.children[0]!, `${path}[]`);
-  return (value) => {
-    const encoded = items(value)?.map(encodeItem);
-    if (encoded === undefined) throw mismatch(path, value, type, expected);
-    return encoded;
+function listColumn(builder: Builder, type: DataType, path: string, expected: string, read: typeof itemsOf): Column {
+  const items = fieldColumn(builder, type.children[0]!, `${path}[]`);
+  const fixedSize = builder.arrow.DataType.isFixedSizeList(type) ? type.listSize : 0;
+  const buffer = new ListBuffer(builder.size, items.buffer, fixedSize);
+  const append = (value: unknown) => {
+    const list = read(value);
+    if (list === undefined) throw mismatch(path, value, type, expected);
+    for (const item of list) items.append(item);
+    buffer.end();
   };
+  return { buffer, append };
 }
 
-function dictionaryEncoder(arrow: Arrow, type: Dictionary, path: string): Encoder {
-  const encodeEntry = scalarEncoder(arrow, type.dictionary, path);
+function dictionaryColumn(builder: Builder, type: Dictionary, path: string): Column {
+  const encode = scalarEncoder(builder, type.dictionary, path);
   const { bitWidth, isSigned } = type.indices;
   const entriesMax = 2 ** (isSigned ? bitWidth - 1 : bitWidth);
-  const entries = new KeyMap<unknown, true>();
-  return (value) => {
-    const entry = encodeEntry(value);
-    entries.set(entry, true);
-    if (entries.size > entriesMax) throw mismatch(path, value, type, `at most ${entriesMax} distinct values`);
-    return entry;
+  const buffer = new DictionaryBuffer(builder, type);
+  const append = (value: unknown) => {
+    const entryCount = buffer.addEntry(encode(value));
+    if (entryCount > entriesMax) throw mismatch(path, value, type, `at most ${entriesMax} distinct values`);
   };
+  return { buffer, append };
 }
 
-function scalarEncoder(arrow: Arrow, type: DataType, path: string): Encoder {
+function scalarEncoder({ arrow }: Builder, type: DataType, path: string): (value: unknown) => unknown {
   const rule = scalarRule(arrow, type);
   if (rule === undefined) throw invalidSchema(`field ${JSON.stringify(path)} has the unsupported type ${type}`);
   const [expected, convert] = rule;

@@ -3,6 +3,8 @@
  * the next batch. Check `row-buffer.ts` when changing how bytes are counted, because they bound the memory of a save.
  */
 
+import type { Vector } from "apache-arrow";
+
 type Values =
   Uint8Array | Int8Array | Int16Array | Uint16Array | Int32Array | Uint32Array | Float32Array | Float64Array;
 export type ColumnValues = Values | BigInt64Array | BigUint64Array;
@@ -15,6 +17,8 @@ export interface StoredColumn {
   readonly values?: ColumnValues | undefined;
   readonly offsets?: Int32Array | undefined;
   readonly children?: readonly StoredColumn[] | undefined;
+  /** The entries that `values` refer to. Only the columns of `toArrow` can have one. */
+  readonly dictionary?: Vector | undefined;
 }
 
 /** The bytes that all columns of a batch hold. */
@@ -214,14 +218,16 @@ export class StructBuffer extends ColumnBuffer {
   }
 }
 
-/** The caller appends any number of values to `items`, and then calls `end`. */
+/** The caller appends any number of values to `items`, and then calls `end`. A null list of a fixed size has that many items. */
 export class ListBuffer extends ColumnBuffer {
   readonly #items: ColumnBuffer;
+  readonly #fixedSize: number;
   #offsets = new Int32Array(INITIAL_CAPACITY);
 
-  constructor(size: Size, items: ColumnBuffer) {
+  constructor(size: Size, items: ColumnBuffer, fixedSize = 0) {
     super(size);
     this.#items = items;
+    this.#fixedSize = fixedSize;
   }
 
   end(isValid = 1): void {
@@ -231,6 +237,7 @@ export class ListBuffer extends ColumnBuffer {
   }
 
   addNull(): void {
+    for (let at = 0; at < this.#fixedSize; at++) this.#items.addNull();
     this.end(0);
   }
 
