@@ -1,4 +1,27 @@
-/** Resolves the free variables of a function to the values that are serialized with it. */
+/**
+ * Resolves the free names of a function to bindings, which are the values that are serialized with it. The rule: a name has the
+ * value on the executor that it has on the driver, and whatever the executor can load by itself is sent as a reference.
+ *
+ *     import dayjs from "dayjs";
+ *     const limit = 30;
+ *     globalThis.unit = "day";
+ *     orders.map((order) => Math.min(limit, dayjs(order.due).diff(order.at, unit), require("./caps.cjs").days));
+ *
+ * `findVariable` says where a name is declared, and `valueToSerialize` what is sent for it:
+ *
+ *     Math      a standard global                  no binding, because the executor has its own
+ *     limit     a variable of an enclosing scope   a copy of its value
+ *     unit      a global that the program added    a copy too, but see `shareWritableGlobals`
+ *     dayjs     an import of a package             the package's name, if the executor can import it
+ *     require   a value that depends on its file   the file's path, from which the executor makes another
+ *
+ * `bindNames` then adds what the function uses without naming a variable: names in the text for `eval`, placeholders for
+ * `import()`, `import.meta` and an arrow function's `this`, and the members that the program has added to built-in objects.
+ *
+ * When changing this file, add each bound value to the graph, with `run.graph.reach` or as a synthetic node, so that it is
+ * encoded. The names and the order of the bindings must not change for a function that can already be captured, because stored
+ * fingerprints depend on them (test/package/releases/stored-fingerprints.test.ts).
+ */
 
 import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,7 +31,7 @@ import { nodesOf } from "@volley/engine/analysis/syntax.js";
 import { NODE } from "@volley/engine/closure/envelope-format.js";
 import { PLACEHOLDER } from "../factories/factory-source.js";
 import type { Addition, CaptureRun } from "../graph/capture-run.js";
-import type { Binding, FunctionCapture, VariableScope } from "../graph/function-capture.js";
+import type { FunctionCapture, VariableScope } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { isReferent } from "../graph/graph.js";
 import { nameOfModule } from "../graph/package-references.js";
@@ -44,6 +67,11 @@ export function bindNames(run: CaptureRun, node: GraphNode, capture: FunctionCap
   bindAdditions(run, node, capture);
 }
 
+/** Binds a value that belongs to no scope, so that no other function shares the binding. */
+function bindConstant(capture: FunctionCapture, name: string, value: unknown): void {
+  capture.bindings.push({ name, value, scope: undefined, isAssigned: false, isCell: false });
+}
+
 /** Binds the variables that `eval("rate * x")` may use: identifiers in the function's own or captured strings. */
 function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   const { free, parsed } = capture.analysis;
@@ -59,7 +87,7 @@ function bindEvaluated(run: CaptureRun, node: GraphNode, capture: FunctionCaptur
     const found = free?.names.has(name) === true ? undefined : findVariable(capture, name);
     if (found?.scope === undefined) continue;
     const value = valueToSerialize(run, node, capture, name, [], found);
-    capture.bindings.push({ name, value, scope: undefined, isAssigned: false, isCell: false });
+    bindConstant(capture, name, value);
   }
 }
 
@@ -81,8 +109,7 @@ function bindAddition(run: CaptureRun, node: GraphNode, capture: FunctionCapture
   const keys = run.additions.get(holder) ?? new Set();
   run.additions.set(holder, keys.add(key));
   const name = `$volleyAdded${[...run.additions.keys()].indexOf(holder)}`;
-  if (!capture.bindings.some((binding) => binding.name === name))
-    capture.bindings.push({ name, value: holder, scope: undefined, isAssigned: false, isCell: false });
+  if (!capture.bindings.some((binding) => binding.name === name)) bindConstant(capture, name, holder);
   run.graph.reach(holder, node, { kind: "silent" });
   const { value, get, set } = Object.getOwnPropertyDescriptor(holder, key) ?? {};
   for (const part of [value, get, set]) run.graph.reach(part, run.graph.node(holder), { kind: "property", key });
@@ -208,6 +235,10 @@ function isEnclosingFunction(value: unknown, name: string, text: string): boolea
   return typeof value === "function" && value.name === name && Function.prototype.toString.call(value).includes(text);
 }
 
+/**
+ * Adds a variable's value to the graph, and returns what the binding holds. The first case that applies decides: a value that
+ * depends on its file, an import, a module that is recognized by its value, and any other value.
+ */
 function valueToSerialize(
   run: CaptureRun,
   node: GraphNode,
@@ -286,16 +317,14 @@ function importMeta(run: CaptureRun, node: GraphNode, file: string, env?: unknow
 function bindPlaceholders(run: CaptureRun, node: GraphNode, capture: FunctionCapture): void {
   const { free, info } = capture.analysis;
   if (free === undefined) return;
-  const add = (name: string, value: unknown): void => {
-    capture.bindings.push({ name, value, scope: undefined, isAssigned: false, isCell: false } satisfies Binding);
-  };
   const file = capture.script?.url ?? capture.definedAt.file;
   if (free.dynamicImports.length > 0)
-    add(
+    bindConstant(
+      capture,
       PLACEHOLDER.import,
       run.graph.addSynthetic({ kind: NODE.importer, strings: [file, typeScriptLoader()] }, node, { kind: "silent" }),
     );
-  if (free.importMetas.length > 0) add(PLACEHOLDER.importMeta, importMeta(run, node, file));
+  if (free.importMetas.length > 0) bindConstant(capture, PLACEHOLDER.importMeta, importMeta(run, node, file));
   if (info.kind !== "arrow") return;
   const needsThis = free.thisUses.length > 0 || free.superUses.length > 0;
   const needsArguments = free.argumentsUses.length > 0;
@@ -315,7 +344,7 @@ function bindPlaceholders(run: CaptureRun, node: GraphNode, capture: FunctionCap
     const step = { kind: "variable", name: shown } as const;
     const members = name === PLACEHOLDER.this ? info.thisMembers : undefined;
     if (!capturePartially(run, node, step, value, members)) run.graph.reach(value, node, step);
-    add(name, value);
+    bindConstant(capture, name, value);
   };
   if (needsThis) reach(PLACEHOLDER.this, "this", lexical[0]);
   if (needsArguments) reach(PLACEHOLDER.arguments, "arguments", Array.from(lexical[1] as ArrayLike<unknown>));

@@ -1,7 +1,22 @@
 /**
- * A slot's share of a rate limit. The driver hands out permits in batches, each for a certain moment. A permit that is
- * not used in time expires. The period is stretched by more than a permit is valid for, so that no window of the
- * period's length holds too many calls, however late timers and replies are.
+ * A slot's share of a rate limit. The rule: no window of `perMs` holds more than `calls` calls of all slots, however late
+ * timers and replies are.
+ *
+ * The driver hands out permits. Each is a moment on its clock at which one call may start, and it expires shortly after. The
+ * moments are spread over a period that is longer than `perMs` by a margin, and a permit is valid for less than that margin.
+ * For 10 calls in 1,000 ms, the margin is 50 ms, so the moments are 105 ms apart, and each is valid for 40 ms:
+ *
+ *     permit            1st        2nd          ...    11th
+ *     may start at      0 to 40    105 to 145   ...    1,050 to 1,090
+ *
+ * Even if the first call is late and the eleventh is on time, they are 1,010 ms apart. A slot that is blocked from 100 to 150
+ * loses the second permit and waits for a later one. So a delay lowers the rate, and never causes a burst.
+ *
+ * `waitForPermit` gets permits in batches, which saves a request for each call. `startWhenBooked` asks for one moment at a time,
+ * because that depends on the call's weight in each of its limits. The driver's side is runtime/services/rate-limits.ts.
+ *
+ * When changing this file, keep a permit's validity below the margin, and await nothing between reading the clock and starting
+ * the call. permits.test.ts checks the rule under random delays.
  */
 
 import { BoundedMap } from "@volley/engine/lib/bounded-map.js";
@@ -81,6 +96,10 @@ export function waitForPermit(limit: RateLimit, waiter: Waiter): () => void {
   return idToPermits.getOrCreate(limit.limitId, () => new Permits()).add(waiter, limit);
 }
 
+/**
+ * The unused permits of one limit, and the calls that wait for them in order. While calls wait, one timer is set: for `#serve`
+ * at the next permit's moment, or for `#request` if the permits run out. `#request` ends by calling `#serve`.
+ */
 class Permits {
   readonly #waiters = new Map<Waiter, RateLimit>();
   /** The moments of the unused permits on the driver's clock, the latest first. */
@@ -109,6 +128,7 @@ class Permits {
     this.#times = this.#times.filter((atMs) => atMs >= untilMs);
   }
 
+  /** Starts a call for each permit that is due and has not expired, and sets the timer. */
   #serve(): void {
     this.#timer = undefined;
     this.#checkForPause();
