@@ -7,7 +7,7 @@ import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseSync } from "vite";
 import { listRepositoryFiles } from "./repository-files.ts";
-import { LIBRARIES, ROOT, readJson } from "./workspace.mjs";
+import { ROOT, readJson } from "./workspace.mjs";
 
 /**
  * The top-level directories of a package, lowest layer first. A directory may import only from those before it. Files
@@ -24,14 +24,10 @@ const LAYERS: Readonly<Record<string, string>> = {
   streaming: "core checkpoint state operators sources sinks records kafka query frames",
 };
 
-/** Libraries import `volley`, `volley/extend` and `volley/internal`. Some may also import these other libraries. */
-const MAY_IMPORT_LIBRARY: Readonly<Record<string, readonly string[]>> = {
-  cluster: ["consensus"],
-  formats: ["schema"],
-  postgres: ["schema"],
-  sql: ["formats", "schema"],
-  streaming: ["formats", "schema", "sql"],
-};
+/** The table of packages/README.md, from the core outward. It says which packages each one may import. */
+export const PACKAGES = [
+  ...readFileSync(join(ROOT, "packages/README.md"), "utf8").matchAll(/^\| (\w+) \| \[(\w+)\].*\|(.*)\|$/gm),
+].map(([, layer, name, imports = ""]) => ({ layer, name, imports: [...(imports.match(/\w+/g) ?? [])] }));
 
 /** `engine` and every `core/` receive time, randomness and I/O as arguments, so that they can be simulated and replayed. */
 const PURE = /^packages\/(engine\/src|[^/]+\/src\/(.*\/)?core)\//;
@@ -67,9 +63,7 @@ export function checkFile(path: string, text: string): string[] {
   if (HAS_TEST_DATA.test(path)) return [];
   const findings = FORBIDDEN_TEXT.flatMap(([pattern, what]) => matchingLines(path, text, pattern, what));
   if (!/^packages\/(?!testkit)[^/]+\/src\/.*\.ts$/.test(path)) return findings;
-  for (const [, specifier = ""] of text.matchAll(
-    /(?:^(?:import|export|\})[^"\n]*from |^import |[^`"]\bimport\()"([^"]+)"/gm,
-  )) {
+  for (const specifier of importsOf(text)) {
     const problem = importProblem(path, specifier);
     if (problem !== undefined) findings.push(`${path}: ${problem}`);
   }
@@ -79,6 +73,18 @@ export function checkFile(path: string, text: string): string[] {
     findings.push(...matchingLines(path, code, CLOCKS, "a clock or randomness in pure code"));
   if (!MAY_WAIT.test(path)) findings.push(...matchingLines(path, code, PROMISES, "a promise in pure code"));
   return findings;
+}
+
+/** Returns the specifiers of a module's imports, including those of types and of dynamic imports. */
+export function importsOf(text: string): string[] {
+  const found = text.matchAll(/(?:^(?:import|export|\})[^"\n]*from |^import |[^`"]\bimport\()"([^"]+)"/gm);
+  return [...found].map(([, specifier = ""]) => specifier);
+}
+
+/** Returns the workspace that a specifier names, or undefined for a relative path and for others' packages. */
+export function packageOf(specifier: string): string | undefined {
+  if (specifier === "volley") return specifier;
+  return specifier === "volley/internal" ? "extend" : /^@?volley\/(\w+)/.exec(specifier)?.[1];
 }
 
 /** Only the tests that test/tsconfig.json lists are type-checked. In any other, an assertion about a type could never fail. */
@@ -100,15 +106,13 @@ function withoutCommentsAndStrings(path: string, text: string): string {
   return code.replace(/"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g, blank);
 }
 
-/** Biome checks that a package imports only the packages that it declares. */
+/** Biome also checks that a package declares what it imports. */
 function importProblem(path: string, specifier: string): string | undefined {
   const [, name = ""] = path.split("/");
   if (/^@volley\/\w+\/internal\//.test(specifier)) return `only tests and benchmarks may import ${specifier}`;
-  if (specifier.startsWith("volley/") && LIBRARIES.includes(name)) {
-    const allowed = ["extend", "internal", ...(MAY_IMPORT_LIBRARY[name] ?? [])];
-    const isAllowed = allowed.includes(specifier.slice("volley/".length));
-    return isAllowed ? undefined : `${name} may not import ${specifier}`;
-  }
+  const imported = packageOf(specifier) ?? name;
+  if (imported !== name && !PACKAGES.find((each) => each.name === name)?.imports.includes(imported))
+    return `${name} may not import ${specifier}; see packages/README.md`;
   if (!specifier.startsWith(".")) return undefined;
   const target = posix.join(posix.dirname(path), specifier);
   if (!target.startsWith(`packages/${name}/`)) return `${specifier} leaves the package`;

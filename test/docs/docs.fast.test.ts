@@ -89,8 +89,7 @@ describe("docs", () => {
     expect(["all", ...sharded, ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
   });
 
-  it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {
-    const architecture = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
+  it("the READMEs name exactly the directories of code", () => {
     const rootToDirectories = new Map<string, Set<string>>();
     for (const path of listRepositoryFiles(ROOT)) {
       const [, root, directory] =
@@ -100,7 +99,6 @@ describe("docs", () => {
     expect(rootToDirectories.size).toBeGreaterThan(15);
     const problems: string[] = [];
     for (const [root, directories] of rootToDirectories) {
-      if (!architecture.includes(`\`${root}/\``)) problems.push(`ARCHITECTURE.md lacks ${root}/`);
       const readme = readFileSync(join(ROOT, root, root === "packages/volley" ? "src" : "", "README.md"), "utf8");
       const named = [...readme.matchAll(/^\| \[?`([\w/-]+\/)`/gm)].map((match) => match[1]!);
       for (const directory of directories)
