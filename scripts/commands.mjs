@@ -35,7 +35,7 @@ export const COMMANDS = {
   },
   bench: {
     compare: command("all RDD workloads next to the other engines", "run bench/rdd/compare.ts"),
-    scripts: command("whole scripts next to DuckDB, Polars, Spark and plain loops", "run bench/scripts/run.ts"),
+    scripts: command("whole scripts next to loops, piscina, DuckDB and Spark", "run bench/scripts/run.ts"),
     loop: withParts({
       programs: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop/compare.ts"),
       "slow-rows": command(

@@ -16,7 +16,7 @@ import { SPARK_FUNCTIONS } from "../packages/sql/src/spark/function-table.ts";
 import { SYNONYMS } from "../packages/sql/src/spark/synonyms.ts";
 import { OPTION_EXCEPTIONS } from "../test/data/schema/option-exceptions.ts";
 import { DIFFERENCES } from "../test/data/schema/route-columns.ts";
-import { benchmarkChart, frontPageChart, withSpeedFigures } from "./benchmark-chart.ts";
+import { benchmarkChart, frontPageChart, withScriptFigures, withSpeedFigures } from "./benchmark-chart.ts";
 import { IDENTITY, withIdentity } from "./release/identity.mjs";
 import { rootManifest } from "./release/root-package.mjs";
 import { LIBRARIES, ROOT } from "./workspace.mjs";
@@ -32,11 +32,13 @@ const FUNCTIONS_PAGE = "docs/libraries/spark-functions.md";
 /** Returns the content of each generated file by its path. */
 export function generatedDocs(): ReadonlyMap<string, string> {
   const results = readFileSync(join(ROOT, "bench/results/compare-1.md"), "utf8");
+  const scripts = readFileSync(join(ROOT, "bench/results/scripts.md"), "utf8");
+  const benchPage = withSpeedFigures(readFileSync(join(ROOT, "bench/README.md"), "utf8"), results);
   const identified = (path: string) => withIdentity(readFileSync(join(ROOT, path), "utf8"), IDENTITY);
   return new Map([
     ["package.json", rootManifest()],
-    ["README.md", identified("README.md")],
-    ["bench/README.md", withSpeedFigures(readFileSync(join(ROOT, "bench/README.md"), "utf8"), results)],
+    ["README.md", withScriptFigures(identified("README.md"), scripts, "")],
+    ["bench/README.md", withScriptFigures(benchPage, scripts, "../")],
     ["SECURITY.md", identified("SECURITY.md")],
     ["docs/guide/getting-started.md", identified("docs/guide/getting-started.md")],
     ["docs/guide/CONFIG.md", configPage(OPTIONS)],
@@ -45,7 +47,7 @@ export function generatedDocs(): ReadonlyMap<string, string> {
     ["docs/guide/schemas.md", withRouteTables(readFileSync(join(ROOT, "docs/guide/schemas.md"), "utf8"))],
     [MEMORY_PAGE, withExecutorSizes(readFileSync(join(ROOT, MEMORY_PAGE), "utf8"))],
     [FUNCTIONS_PAGE, withSparkFunctions(readFileSync(join(ROOT, FUNCTIONS_PAGE), "utf8"))],
-    ["docs/images/speed.svg", frontPageChart(results, readFileSync(join(ROOT, "bench/results/loop.md"), "utf8"))],
+    ["docs/images/speed.svg", frontPageChart(scripts)],
     ["docs/images/benchmarks.svg", benchmarkChart(results)],
     ["packages/driver/src/config/volley-options.ts", optionsType(OPTIONS)],
   ]);

@@ -1,5 +1,5 @@
 /**
- * Runs the workloads of the README's chart on a pool of two threads, with the same names and results as in bench/workloads/.
+ * Runs five of the workloads on a pool of two threads, with the same names and results as in bench/workloads/.
  * Each is the plain loop, split in two halves whose results the main thread merges. Arguments: name, runs, scale, then the
  * input paths.
  */

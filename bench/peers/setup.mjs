@@ -17,6 +17,7 @@ const NODE_PACKAGES = ["@duckdb/node-api@2.0.1-r.2", "nodejs-polars@0.26.2", "pi
 const HERE = dirname(fileURLToPath(import.meta.url));
 export const PEERS = join(HERE, "../.peers");
 const VENV = join(PEERS, "venv");
+export const SPARK_PYTHON = join(VENV, "bin/python3");
 export const NODE_PEERS = join(PEERS, "node");
 const CLASSES = join(PEERS, "spark-classes");
 const SOURCE = join(HERE, "Workloads.scala");
@@ -71,12 +72,11 @@ export function sparkCommand({ workload, runs, scale, files, memoryMiB = HEAP_MI
 
 /** Returns the command and environment variables that run a workload on PySpark. */
 export function pysparkCommand({ workload, runs, scale, files, memoryMiB = HEAP_MIB }) {
-  const python = join(VENV, "bin/python3");
   // Not every workload has a version in Python.
-  if (!existsSync(python) || !readFileSync(PYTHON_SOURCE, "utf8").includes(`"${workload}":`)) return undefined;
+  if (!existsSync(SPARK_PYTHON) || !readFileSync(PYTHON_SOURCE, "utf8").includes(`"${workload}":`)) return undefined;
   const submit = `--driver-memory ${memoryMiB}m --driver-java-options "-XX:+UseParallelGC -Dlog4j2.level=ERROR" pyspark-shell`;
-  const command = [python, PYTHON_SOURCE, workload, String(runs), String(scale), ...files];
-  return { command, env: { PYSPARK_SUBMIT_ARGS: submit, PYSPARK_PYTHON: python } };
+  const command = [SPARK_PYTHON, PYTHON_SOURCE, workload, String(runs), String(scale), ...files];
+  return { command, env: { PYSPARK_SUBMIT_ARGS: submit, PYSPARK_PYTHON: SPARK_PYTHON } };
 }
 
 /**

@@ -1,55 +1,21 @@
-/** The scripts over RDDs of run.ts, and their loops. Arguments: "volley" or "loop", the job, and its input. */
-import { readdirSync, readFileSync } from "node:fs";
+/** The scripts of run.ts that are written in JavaScript. Arguments: "volley", "loop" or "piscina", the job, and its input. */
+import { globSync } from "node:fs";
+import { createRequire } from "node:module";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { gunzipSync } from "node:zlib";
+import { addArrays, addToNearest, ask, cluster, entryOf, flightOf, isAsked, isRecent, isRow } from "./steps.mjs";
 
 const [side, job, input] = process.argv.slice(2);
-const FROM = Temporal.Instant.from("2013-03-01T00:00:00Z");
-const ROUNDS = 300;
-const QUESTIONS = 50;
-
-function entryOf(line) {
-  const [time, carrier, , miles] = line.split(" ");
-  return { time: Temporal.Instant.from(time), carrier, miles: Number(miles) };
-}
-const isRecent = (entry) => Temporal.Instant.compare(entry.time, FROM) >= 0;
-
-function flightOf(line) {
-  const fields = line.split(",");
-  return { month: Number(fields[1]), delay: Number(fields[5]), distance: Number(fields[15]), hour: Number(fields[16]) };
-}
-const isRow = (line) => line !== "" && !line.startsWith("year");
-const isAsked = (flight, question) => flight.month === 1 + (question % 12) && flight.delay > question;
-
-/** Adds the flight to the count of the nearest center, and its distance to that center's sum. */
-function addToNearest(sums, centers, { distance }) {
-  let nearest = 0;
-  for (let at = 1; at < centers.length; at++) {
-    if (Math.abs(centers[at] - distance) < Math.abs(centers[nearest] - distance)) nearest = at;
-  }
-  sums[2 * nearest]++;
-  sums[2 * nearest + 1] += distance;
-  return sums;
-}
-
-async function cluster(sumsOf) {
-  let centers = [200, 500, 1_000, 2_000];
-  for (let round = 0; round < ROUNDS; round++) {
-    const sums = await sumsOf(centers);
-    centers = centers.map((_, at) => sums[2 * at + 1] / sums[2 * at] + (round % 7));
-  }
-  return centers;
-}
-
-async function ask(countOf) {
-  const answers = [];
-  for (let question = 0; question < QUESTIONS; question++) answers.push(await countOf(question));
-  return answers;
-}
+const filesOf = (pattern) => globSync(pattern, { cwd: input }).map((name) => join(input, name));
+const add = (a, b) => a + b;
 
 async function withVolley() {
   const { VolleyContext } = await import("volley");
   await using vc = await VolleyContext.create();
+  if (job === "format") {
+    const { default: checkFile } = await import("./check-file.mjs");
+    return await vc.parallelize(filesOf("**/*.ts")).mapAsync(checkFile).collect();
+  }
   if (job === "logs") {
     const entries = vc.textFile(input).map(entryOf).filter(isRecent);
     const miles = entries.map((entry) => [entry.carrier, entry.miles]).reduceByKey((a, b) => a + b);
@@ -59,34 +25,55 @@ async function withVolley() {
   if (job === "questions")
     return await ask((question) => flights.filter((flight) => isAsked(flight, question)).count());
   return await cluster((centers) =>
-    flights.aggregate(
-      new Array(8).fill(0),
-      (sums, flight) => addToNearest(sums, centers, flight),
-      (a, b) => a.map((sum, at) => sum + b[at]),
-    ),
+    flights.aggregate(new Array(8).fill(0), (sums, flight) => addToNearest(sums, centers, flight), addArrays),
   );
 }
 
-function withLoop() {
-  if (job === "logs") {
-    const miles = new Map();
-    for (const name of readdirSync(input)) {
-      for (const line of String(gunzipSync(readFileSync(join(input, name))))
-        .trimEnd()
-        .split("\n")) {
-        const entry = entryOf(line);
-        if (isRecent(entry)) miles.set(entry.carrier, (miles.get(entry.carrier) ?? 0) + entry.miles);
-      }
-    }
-    return [...miles].sort();
-  }
-  const flights = readFileSync(input, "utf8").split("\n").filter(isRow).map(flightOf);
-  if (job === "questions") return ask((question) => flights.filter((flight) => isAsked(flight, question)).length);
-  return cluster((centers) => {
-    const sums = new Array(8).fill(0);
-    for (const flight of flights) addToNearest(sums, centers, flight);
-    return sums;
-  });
+/** Returns a function that calls an export of the file for each of its arguments in turn. */
+function loopOver(file) {
+  return async (name, values) => {
+    const step = (await import(file))[name];
+    const results = [];
+    for (const value of values) results.push(await step(value));
+    return results;
+  };
 }
 
-console.log(JSON.stringify(await (side === "volley" ? withVolley() : withLoop())));
+/** Returns a function that calls an export of the file for all of its arguments on a pool. Idle threads let Node exit. */
+function poolOver(file, threads) {
+  const { Piscina } = createRequire(new URL("../.peers/node/package.json", import.meta.url))("piscina");
+  const pool = new Piscina({ filename: import.meta.resolve(file), minThreads: threads, maxThreads: threads });
+  return (name, values) => Promise.all(values.map((value) => pool.run(value, { name })));
+}
+
+/** Returns the sorted entries of all maps. */
+function merged(maps, combine) {
+  const all = new Map();
+  for (const [key, value] of maps.flatMap((map) => [...map]))
+    all.set(key, all.has(key) ? combine(all.get(key), value) : value);
+  return [...all].sort();
+}
+
+async function inParts(over, parts) {
+  if (job === "format") return over("./check-file.mjs", parts)("default", filesOf("**/*.ts"));
+  if (job === "logs") return merged(await over("./steps.mjs", parts)("milesOfLog", filesOf("*")), add);
+  // A pool does not say which thread gets a call, so each part has a pool of one thread, which keeps its parsed rows.
+  const threads = Array.from({ length: parts }, () => over("./steps.mjs", 1));
+  const onAll = async (name, argumentOf) =>
+    (await Promise.all(threads.map((run, part) => run(name, [argumentOf(part)])))).flat();
+  const partOf = (part) => ({ path: input, part, parts });
+  if (job === "totals") {
+    const totals = merged(await onAll("totalsOf", partOf), addArrays);
+    return totals.map(([carrier, [flights, miles]]) => ({ carrier, flights, miles }));
+  }
+  await onAll("load", partOf);
+  if (job === "questions") return ask(async (question) => (await onAll("countOf", () => question)).reduce(add));
+  return cluster(async (centers) => (await onAll("sumsOf", () => centers)).reduce(addArrays));
+}
+
+const SIDES = {
+  volley: withVolley,
+  loop: () => inParts(loopOver, 1),
+  piscina: () => inParts(poolOver, availableParallelism()),
+};
+console.log(JSON.stringify(await SIDES[side]()));

@@ -1,25 +1,61 @@
 /**
- * `npm run bench scripts`: whole scripts over a million flights, from Node's start to its exit, with default options. Queries
- * run beside DuckDB alone, Polars for Node and Spark, and scripts over RDDs beside their loops. All sides must print the same
- * answer, or save the same rows. The figures are median seconds of wall time, and those in brackets of CPU time.
+ * `npm run bench scripts`: whole scripts, from the start of the process to its exit, with default options. The first table has
+ * the jobs of the README's chart, beside a loop, piscina, DuckDB and Spark. The second has seven queries over four formats. All
+ * sides must print the same answer, or save the same rows. The figures are median seconds of wall time, and those in brackets
+ * of CPU time. `npm run bench peers` installs piscina, Polars for Node and PySpark.
  *
- * Options: `--runs 3`, `--only REGEX` for the names of jobs, `--polars` after `npm run bench peers`, and `--spark PYTHON`.
+ * - `--runs 3`: how often each script runs. Spark's run once.
+ * - `--only REGEX` selects jobs by their names, and `--polars` and `--spark PYTHON` add those engines.
+ * - `--write` measures the first table alone, with Spark, and saves it as `bench/results/scripts.md`.
  */
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
+import { loadavg } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { datasetFile } from "../../examples/data/vega.ts";
 import { inDirectory } from "../kit/in-directory.ts";
+import { commitAndMachine } from "../kit/machine.ts";
 import { median } from "../kit/median.ts";
 import { usageOfTree } from "../kit/process-tree.ts";
+import { SPARK_PYTHON } from "../peers/setup.mjs";
 import { FLIGHTS, FORMATS, sqlText, storeFlights } from "./flights.ts";
 
 const QUERIES = ["first", "totals", "latest", "join", "to-csv", "to-json", "to-parquet"];
-const RDD_INPUTS = { logs: "logs", questions: "flights.csv", rounds: "flights.csv" };
+const SOURCES = join(import.meta.dirname, "../../packages/engine/src");
+const inFlights = (name: string) => join(FLIGHTS, name);
+
+/** The jobs of the chart. `volley` is the API that Volley's script uses, and `without` has the peers that cannot do the job. */
+const CHART_JOBS = [
+  {
+    title: "Check a package's source files with Prettier",
+    job: "format",
+    input: SOURCES,
+    volley: "rdd",
+    without: ["DuckDB", "Spark"],
+  },
+  { title: "Filter and total 12 gzipped logs", job: "logs", input: inFlights("logs"), volley: "rdd" },
+  { title: "Ask 50 questions of one CSV file", job: "questions", input: inFlights("flights.csv"), volley: "rdd" },
+  { title: "Cluster a CSV file in 300 rounds", job: "rounds", input: inFlights("flights.csv"), volley: "rdd" },
+  { title: "Total a CSV file by key", job: "totals", input: inFlights("flights.csv"), volley: "sql" },
+  {
+    title: "Join Parquet with CSV, and save Parquet",
+    job: "join",
+    input: inFlights("flights.parquet"),
+    volley: "sql",
+    without: ["loop", "piscina"],
+  },
+  {
+    title: "Deduplicate JSON, and save Parquet",
+    job: "latest",
+    input: inFlights("flights.json"),
+    volley: "sql",
+    without: ["loop", "piscina"],
+  },
+];
 
 const { values } = parseArgs({
   options: {
@@ -27,8 +63,11 @@ const { values } = parseArgs({
     only: { type: "string", default: "" },
     polars: { type: "boolean" },
     spark: { type: "string" },
+    write: { type: "boolean" },
   },
 });
+assert(!values.write || values.only === "", "--write saves all jobs, so it cannot be used with --only");
+const python = values.spark ?? (values.write ? SPARK_PYTHON : undefined);
 const isChosen = (name: string) => new RegExp(values.only).test(name);
 const connection = await (await DuckDBInstance.create()).connect();
 await connection.run("SET TimeZone = 'UTC'");
@@ -42,6 +81,9 @@ interface Timing {
 
 /** Returns the program and its arguments, given the directory to save to. */
 type Command = (output: string) => string[];
+
+/** The command of each engine, without the arguments of a job. */
+type Programs = Record<string, string[] | undefined>;
 
 const script = (name: string) => join(import.meta.dirname, name);
 
@@ -69,50 +111,107 @@ function timeOnce(command: Command): Promise<Timing> {
   });
 }
 
-/** Times the sides in turn, and prints their row. The first side is the reference. Returns each side's ratio to it. */
-async function compare(name: string, sides: readonly Command[]): Promise<number[]> {
-  const timings = sides.map((): Timing[] => []);
-  for (let run = 0; run < Number(values.runs); run++) {
-    for (const [at, side] of sides.entries()) timings[at]?.push(await timeOnce(side));
-  }
-  const [reference, ...others] = timings.flat();
-  for (const { answer } of others) assert.deepEqual(answer, reference?.answer, name);
-  const walls = timings.map((each) => median(each.map(({ seconds }) => seconds)));
-  const cpus = timings.map((each) => median(each.map(({ cpuSeconds }) => cpuSeconds)));
-  console.log(`| ${name} | ${walls.map((wall, at) => `${wall.toFixed(2)} (${cpus[at]?.toFixed(1)})`).join(" | ")} |`);
-  return walls.map((wall) => wall / (walls[0] as number));
+/** The lines of the tables so far. */
+const lines: string[] = [];
+
+function printRow(cells: readonly string[]): void {
+  lines.push(`| ${cells.join(" | ")} |`);
+  console.log(lines.at(-1));
 }
 
 function printHeadings(names: readonly string[]): void {
-  console.log(`\n| script | ${names.join(" | ")} |\n|---|${"---|".repeat(names.length)}`);
+  console.log();
+  printRow(["script", ...names]);
+  printRow(["---", ...names.map(() => "---")]);
 }
 
-const engines: { name: string; program: string[]; typing?: string }[] = [
-  { name: "DuckDB", program: [process.execPath, script("duckdb-sql.mjs")] },
-  { name: "Volley", program: [process.execPath, script("volley-sql.mjs")] },
-  { name: "Volley with zod", program: [process.execPath, script("volley-sql.mjs")], typing: "zod" },
-];
-if (values.polars) engines.push({ name: "Polars", program: [process.execPath, script("polars-sql.mjs")] });
-if (values.spark !== undefined) engines.push({ name: "Spark", program: [values.spark, script("spark_sql.py")] });
+/** Times the engines that have a program in turn, and prints their row. Returns each one's ratio to the first. */
+async function compare(name: string, programs: Programs, job: string, input: string): Promise<number[]> {
+  const sides = Object.entries(programs).map(([engine, program]) => ({ engine, program, timings: [] as Timing[] }));
+  for (let run = 0; run < Number(values.runs); run++) {
+    for (const { engine, program, timings } of sides) {
+      if (program === undefined || (engine === "Spark" && run > 0)) continue;
+      const typing = engine === "Volley with zod" ? "zod" : "inferred";
+      timings.push(await timeOnce((output) => [...program, job, input, datasetFile("airports.csv"), output, typing]));
+    }
+  }
+  const [reference, ...others] = sides.flatMap(({ timings }) => timings);
+  for (const { answer } of others) assert.deepEqual(answer, reference?.answer, name);
+  const mediansOf = (key: "seconds" | "cpuSeconds") =>
+    sides.map(({ timings }) => (timings.length === 0 ? Number.NaN : median(timings.map((timing) => timing[key]))));
+  const walls = mediansOf("seconds");
+  const cpus = mediansOf("cpuSeconds");
+  printRow([
+    name,
+    ...walls.map((wall, at) => (Number.isNaN(wall) ? "" : `${wall.toFixed(2)} (${cpus[at]?.toFixed(1)})`)),
+  ]);
+  return walls.map((wall) => wall / (walls[0] as number));
+}
 
-printHeadings(engines.map(({ name }) => name));
-const ratios: number[][] = [];
-for (const format of FORMATS) {
-  const inputs = [join(FLIGHTS, `flights.${format}`), datasetFile("airports.csv")];
-  for (const job of QUERIES.filter((each) => isChosen(`${format} ${each}`))) {
-    const sides = engines.map(({ program, typing = "inferred" }): Command => {
-      return (output) => [...program, job, ...inputs, output, typing];
-    });
-    ratios.push(await compare(`${format} ${job}`, sides));
+const node = (name: string, ...args: string[]) => [process.execPath, script(name), ...args];
+const spark = python === undefined ? {} : { Spark: [python, script("spark_sql.py")] };
+
+async function compareChartJobs(): Promise<void> {
+  const peers = {
+    loop: node("rdd-jobs.mjs", "loop"),
+    piscina: node("rdd-jobs.mjs", "piscina"),
+    DuckDB: node("duckdb-sql.mjs"),
+    ...spark,
+  };
+  printHeadings(["Volley", ...Object.keys(peers)]);
+  for (const { title, job, input, volley, without = [] } of CHART_JOBS.filter((each) => isChosen(each.title))) {
+    const programs: Programs = { Volley: volley === "rdd" ? node("rdd-jobs.mjs", "volley") : node("volley-sql.mjs") };
+    for (const [peer, program] of Object.entries(peers)) programs[peer] = without.includes(peer) ? undefined : program;
+    await compare(title, programs, job, input);
   }
 }
-const means = engines.map((_, at) => ratios.reduce((all, row) => all * (row[at] as number), 1) ** (1 / ratios.length));
-console.log(`| geometric mean, over DuckDB | ${means.map((mean) => mean.toFixed(2)).join(" | ")} |`);
 
-printHeadings(["loop", "Volley"]);
-for (const [job, input] of Object.entries(RDD_INPUTS).filter(([name]) => isChosen(name))) {
-  const sides = ["loop", "volley"].map((side): Command => {
-    return () => [process.execPath, script("rdd-jobs.mjs"), side, job, join(FLIGHTS, input)];
-  });
-  await compare(job, sides);
+async function compareQueries(): Promise<void> {
+  const programs = {
+    DuckDB: node("duckdb-sql.mjs"),
+    Volley: node("volley-sql.mjs"),
+    "Volley with zod": node("volley-sql.mjs"),
+    ...(values.polars && { Polars: node("polars-sql.mjs") }),
+    ...spark,
+  };
+  const engines = Object.keys(programs);
+  printHeadings(engines);
+  const ratios: number[][] = [];
+  for (const format of FORMATS) {
+    for (const job of QUERIES.filter((each) => isChosen(`${format} ${each}`)))
+      ratios.push(await compare(`${format} ${job}`, programs, job, inFlights(`flights.${format}`)));
+  }
+  if (ratios.length === 0) return;
+  const means = engines.map(
+    (_, at) => ratios.reduce((all, row) => all * (row[at] as number), 1) ** (1 / ratios.length),
+  );
+  printRow(["geometric mean, over DuckDB", ...means.map((mean) => mean.toFixed(2))]);
 }
+
+function resultsPage(loadBefore: string): string {
+  return `# Whole scripts
+
+<!-- Written by \`npm run bench scripts -- --write\`. -->
+
+${commitAndMachine()}. Load average before and after: ${loadBefore}, ${loadavg()[0]?.toFixed(1)}.
+
+Each figure is the seconds from the start of a process to its exit, with the CPU seconds of all its processes in brackets. The
+engines take turns, have default options, and must print the same answer or save the same rows. The figures are medians of
+${values.runs} ${values.runs === "1" ? "run" : "runs"}. Spark runs each script once, because it takes long.
+
+${lines.join("\n")}
+
+- Prettier checks the TypeScript files of \`packages/engine/src\`. The other jobs read a million rows, which are three copies of
+  the flights of nycflights13. [The scripts](../scripts/run.ts) name their inputs.
+- Volley uses RDDs in the first four jobs, and DataFrames, which DuckDB computes, in the others. Spark uses PySpark's DataFrames.
+  DuckDB is called from Node.
+- The loop and piscina share their functions with Volley's RDDs. They split lines at commas, and do not handle quotes. piscina has
+  a thread for each core, and each thread keeps its rows between questions and rounds.
+- A cell is empty if the engine cannot call an npm package, or has no writer of Parquet.
+`;
+}
+
+const loadBefore = String(loadavg()[0]?.toFixed(1));
+await compareChartJobs();
+if (values.write) writeFileSync(join(import.meta.dirname, "../results/scripts.md"), resultsPage(loadBefore));
+else await compareQueries();
