@@ -29,7 +29,6 @@ export const COMMANDS = {
   },
   docs: {
     pages: command("the generated pages and the VolleyOptions type", "run-source scripts/gen-docs.ts"),
-    api: command("the tables of methods and options", "run-source scripts/api-reference/generate.ts"),
     reports: command("the reports of the public API", "run-source scripts/api-reference/reports.ts --write"),
     site: command("the documentation site", "run-source scripts/site/build.ts"),
   },
@@ -309,4 +308,4 @@ export const COMMANDS = {
 };
 
 /** The commands that a script runs when it is given no name. The other scripts list their commands. */
-export const DEFAULTS = { lint: ["biome", "tidy", "knip", "api"], docs: ["pages", "api", "reports"] };
+export const DEFAULTS = { lint: ["biome", "tidy", "knip", "api"], docs: ["pages", "reports"] };

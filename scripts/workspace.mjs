@@ -8,7 +8,7 @@ export const DIST = join(ROOT, "packages/volley/dist");
 
 /**
  * The workspaces that are published as subpaths of the `volley` package: those whose package.json sets `volleyLibrary`.
- * `packages/<name>/src/index.ts` is bundled, typed and documented as `volley/<name>`. See docs/libraries/extending.md.
+ * `packages/<name>/src/index.ts` is bundled, typed and documented as `volley/<name>`. See docs/internals/libraries.md.
  */
 export const LIBRARIES = readdirSync(join(ROOT, "packages"))
   .filter((name) => existsSync(join(ROOT, `packages/${name}/package.json`)))

@@ -25,21 +25,9 @@ const SECTIONS = {
     "guide/notebooks",
     "examples/README",
   ],
-  Recipes: [
-    "slow-function",
-    "daily-table",
-    "monthly-totals",
-    "nightly-warehouse",
-    "nightly-job",
-    "log-analysis",
-    "calling-an-api",
-    "upload-in-a-server",
-    "near-duplicates",
-    "port-a-pyspark-job",
-    "flight-stream",
-    "kafka-to-postgres",
-    "debezium-to-postgres",
-  ].map((name) => `recipes/${name}`),
+  Recipes: ["slow-function", "daily-table", "nightly-job", "port-a-pyspark-job", "debezium-to-postgres"].map(
+    (name) => `recipes/${name}`,
+  ),
   "Write functions": [
     "closures",
     "rows",
@@ -55,16 +43,12 @@ const SECTIONS = {
     ...[
       "files",
       "formats",
-      "saved-files",
-      "format-details",
+      "formats-reference",
       "saving",
-      "tables",
       "delta-lake",
+      "delta-reference",
       "warehouse",
       "delta-pipelines",
-      "delta-upkeep",
-      "delta-writes",
-      "delta-engines",
       "iceberg",
       "schemas",
       "storage",
@@ -75,42 +59,34 @@ const SECTIONS = {
   ],
   Libraries: [
     "sql",
-    "sql-reading",
-    "sql-execution",
-    "spark-functions",
+    "sql-reference",
     "spark-sql",
+    "spark-functions",
     "streaming",
-    "streaming-time",
-    "streaming-joins",
-    "streaming-sources",
-    "streaming-dataframes",
-    "streaming-kafka",
+    "streaming-reference",
     "streaming-operations",
     "ml",
-    "ml-learners",
+    "ml-reference",
     "ml-similarity",
     "graph",
     "mapreduce",
     "consensus",
+    "extending",
   ].map((name) => `libraries/${name}`),
   Clusters: ["cluster", "kubernetes", "spark-cluster", "slurm", "standalone"].map((name) => `clusters/${name}`),
   "Make it faster": ["tuning", "caching", "shuffle-and-memory", "web-ui", "monitoring"].map((name) => `guide/${name}`),
   Reference: [
-    "guide/methods",
-    "guide/formats-reference",
-    "guide/delta-reference",
-    "libraries/sql-reference",
-    "libraries/streaming-reference",
-    "libraries/ml-reference",
+    ...["methods", "formats", "delta", "sql", "streaming", "ml"].map((name) => `reference/${name}`),
     "guide/CONFIG",
     "guide/limits",
     "guide/ERRORS",
     "guide/WARNINGS",
     "guide/releases",
     "CHANGELOG",
+    "guide/upgrading-from-a-build",
     "SECURITY",
   ],
-  Contributors: ["CONTRIBUTING", ...pagesIn("internals"), "libraries/extending", "libraries/extending-io"],
+  Contributors: ["CONTRIBUTING", ...pagesIn("internals")],
 };
 
 function pagesIn(directory) {
@@ -171,7 +147,7 @@ export default {
     config(markdown) {
       const render = markdown.renderer.rules.code_inline;
       markdown.renderer.rules.code_inline = (tokens, index, options, env, self) => {
-        const isMethod = env.relativePath === "guide/methods.md" && tokens.length === 1;
+        const isMethod = env.relativePath === "reference/methods.md" && tokens.length === 1;
         const id = isMethod ? ` id="${methodId(tokens[index].content)}"` : "";
         const code = render(tokens, index, options, env, self).replace("<code", `<code v-pre${id}`);
         const reference = isMethod ? referencePathOf(tokens[index].content) : undefined;
@@ -184,7 +160,7 @@ export default {
     nav: [
       { text: "Guide", link: "/guide/getting-started" },
       { text: "Recipes", link: "/recipes/daily-table" },
-      { text: "All methods", link: "/guide/methods" },
+      { text: "All methods", link: "/reference/methods" },
       { text: "API reference", link: "/api/" },
     ],
     sidebar: sidebar(),
@@ -196,7 +172,7 @@ export default {
         // The index has one entry per heading, so each method is indexed as if it had its own.
         _render(source, env, markdown) {
           if (/^index|^api\/|^examples\/(?!README)|^internals\/decisions/.test(env.relativePath)) return "";
-          if (env.relativePath !== "guide/methods.md") return markdown.render(source, env);
+          if (env.relativePath !== "reference/methods.md") return markdown.render(source, env);
           const entry = ([, name, text]) =>
             `<h2>${name}<a href="#${methodId(name)}"></a></h2><p>${markdown.utils.escapeHtml(text)}</p>`;
           return Array.from(source.matchAll(METHOD_ROW), entry).join("");

@@ -3,9 +3,10 @@
  * and fails if a link is dead. `SITE_BASE` is the path at which the site will be served, such as `/volley/`.
  */
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { convert } from "../api-reference/model.ts";
+import { apiItems, convert } from "../api-reference/model.ts";
+import { referencePages } from "../api-reference/reference-pages.ts";
 import { ROOT } from "../workspace.mjs";
 import { findDeadLinks } from "./dead-links.ts";
 import { collectPages } from "./pages.ts";
@@ -21,6 +22,8 @@ collectPages(sources);
 const { app, project } = await convert();
 app.validate(project);
 await app.outputs.writeOutput({ name: "markdown", path: join(sources, "api") }, project);
+mkdirSync(join(sources, "reference"));
+for (const [path, text] of referencePages(await apiItems(project))) writeFileSync(join(sources, path), text);
 
 const vitepress = join(DOCS, "node_modules/vitepress/bin/vitepress.js");
 const env = { ...process.env, NODE_ENV: "production" };

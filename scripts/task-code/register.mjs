@@ -1,7 +1,7 @@
 /**
  * Makes each module of a library register its top-level values as `file:name`, so that closures refer to them by name
  * and a slot takes them from its own copy of the library. The bundler, Vitest and `run-source` all apply this one
- * transformation, because the driver and the slots must agree on the names. See docs/libraries/extending.md.
+ * transformation, because the driver and the slots must agree on the names. See docs/internals/libraries.md.
  */
 import { readFileSync } from "node:fs";
 import { dirname, extname, join, relative, resolve, sep } from "node:path";

@@ -26,6 +26,24 @@ describe("docs", () => {
     expect(broken).toEqual([]);
   });
 
+  it("link only to headings that exist", () => {
+    const anchorsOf = (path: string) => {
+      const text = readFileSync(path, "utf8").replaceAll(/^ *```.*?^ *```/gms, "");
+      const headings = Array.from(text.matchAll(/^#+ (.*)/gm), ([, title]) => title!.toLowerCase());
+      const ids = Array.from(text.matchAll(/<a id="(.*?)"/g), ([, id]) => id);
+      return [...ids, ...headings.map((title) => title.replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-"))];
+    };
+    const broken: string[] = [];
+    for (const page of listRepositoryFiles(ROOT).filter((path) => path.endsWith(".md"))) {
+      const links = readFileSync(join(ROOT, page), "utf8").matchAll(/\]\(([\w./-]+\.md)?#([^)\s]+)\)/g);
+      for (const [link, target, anchor] of links) {
+        const path = target === undefined ? join(ROOT, page) : join(ROOT, dirname(page), target);
+        if (existsSync(path) && !anchorsOf(path).includes(anchor)) broken.push(`${page} -> ${link}`);
+      }
+    }
+    expect(broken).toEqual([]);
+  });
+
   it("the README of the examples lists every example, with its command", () => {
     const names = readdirSync(join(ROOT, "examples")).flatMap((file) =>
       file.endsWith(".ts") ? [file.slice(0, -3)] : [],
@@ -89,8 +107,7 @@ describe("docs", () => {
     expect(["all", ...sharded, ...withCheckout].sort()).toEqual(Object.keys(COMMANDS.stress).sort());
   });
 
-  it("ARCHITECTURE.md names every package, and the READMEs name exactly the directories of code", () => {
-    const architecture = readFileSync(join(ROOT, "docs/internals/ARCHITECTURE.md"), "utf8");
+  it("the READMEs name exactly the directories of code", () => {
     const rootToDirectories = new Map<string, Set<string>>();
     for (const path of listRepositoryFiles(ROOT)) {
       const [, root, directory] =
@@ -100,7 +117,6 @@ describe("docs", () => {
     expect(rootToDirectories.size).toBeGreaterThan(15);
     const problems: string[] = [];
     for (const [root, directories] of rootToDirectories) {
-      if (!architecture.includes(`\`${root}/\``)) problems.push(`ARCHITECTURE.md lacks ${root}/`);
       const readme = readFileSync(join(ROOT, root, root === "packages/volley" ? "src" : "", "README.md"), "utf8");
       const named = [...readme.matchAll(/^\| \[?`([\w/-]+\/)`/gm)].map((match) => match[1]!);
       for (const directory of directories)

@@ -1,6 +1,6 @@
 /**
  * Lets one task read several adjacent partitions of a small shuffle, so that a save writes few files. See "Small results"
- * in docs/guide/format-details.md, and Spark's CoalesceShufflePartitions.
+ * in docs/guide/formats-reference.md, and Spark's CoalesceShufflePartitions.
  */
 
 import { isExchange } from "@volley/engine/compiler/lineage-traversal.js";

@@ -1,4 +1,4 @@
-/** The task of docs/recipes/monthly-totals.md through `volley sql`. as-saved.test.ts reads the same files with the other readers. */
+/** Totals the exports of spreadsheets by month with `volley sql`. as-saved.test.ts reads the same files with the other readers. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

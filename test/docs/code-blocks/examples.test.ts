@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
-import { METHODS_PAGE, methodsPage } from "../../../scripts/api-reference/methods-page.ts";
 import { apiItems } from "../../../scripts/api-reference/model.ts";
 import { referencePages } from "../../../scripts/api-reference/reference-pages.ts";
 import { ROOT } from "../../../scripts/workspace.mjs";
@@ -45,12 +44,6 @@ afterAll(async () => {
   process.chdir(start);
   rmSync(directory, { recursive: true, force: true });
 });
-
-for (const [path, text] of referencePages(items).set(METHODS_PAGE, methodsPage(items))) {
-  it(`${path} is up to date (npm run docs regenerates it)`, () => {
-    expect(readFileSync(join(ROOT, path), "utf8")).toBe(text);
-  });
-}
 
 it("the reference pages describe every option of SQL, streaming and machine learning", () => {
   const oneLine = (text: string) => text.trim().replaceAll(/\s+/g, " ");

@@ -67,9 +67,7 @@ it("returns the rows of the PySpark job, as one query and distributed", { timeou
     ).toEqual(expected);
 });
 
-it("shows the PySpark jobs in the recipe", () => {
+it("shows the PySpark job in the recipe", () => {
   const recipe = readFileSync(join(import.meta.dirname, "../../../docs/recipes/port-a-pyspark-job.md"), "utf8");
-  const blocks = Array.from(recipe.matchAll(/```python\n(.*?)```/gs), ([, code]) => code);
-  for (const [index, job] of [JOB, DAILY_JOB].entries())
-    expect(readFileSync(job, "utf8")).toContain(blocks[index] ?? "no Python block");
+  expect(readFileSync(JOB, "utf8")).toContain(/```python\n(.*?)```/s.exec(recipe)?.[1] ?? "no Python block");
 });

@@ -34,7 +34,7 @@ export const WARNINGS = {
   COLUMN_ORDER_DIFFERS: { kind: "error", doc: "The sides of `union`, `intersect` or `except` list the same columns in different orders. Use `unionByName` to match them by name, or `toDF` to match them by position." },
   MEMO_OF_OTHER_FUNCTION: { kind: "error", doc: "The directory of `memoize` has results of another function, or of an earlier version. Pass the `revision` that the message names to use them, or any other to start empty." },
   PRECISION_LOST: { kind: "loss", doc: "A decimal or a long number was rounded to a JavaScript number. Read it as text, or cast it explicitly." },
-  ROUNDED_COLUMN_SAVED: { kind: "error", doc: "A column that has lost digits since it was read would replace its source, or is the key of an upsert. Pass Dates on as they are, and read decimals as text. To accept the rounding of a column that is not a key, declare it as `z.date()` or `z.number()`." },
+  ROUNDED_COLUMN_SAVED: { kind: "error", doc: "A column that has lost digits since it was read would replace its source, or is the key of an upsert. Pass Dates on as they are, and read decimals as text. To accept the rounding of a decimal that is not a key, declare it as `z.number()`. For times, ignore this code with the option `warnings`." },
   VALUE_OUT_OF_RANGE: { kind: "error", doc: "A whole decimal is above 2^53, or a day is beyond the range of a Date. Cast it to `VARCHAR`, or the decimal to `DOUBLE`." },
   TIME_ZONE_ASSUMED: { kind: "loss", doc: "A time without a zone is read as UTC. If it is a local time, convert it explicitly." },
   FORMAT_MISMATCH: { kind: "loss", doc: "`enforceSchema` reads the columns of a file in another order than its header, or all its records were skipped as bad. Correct the options of the reader." },

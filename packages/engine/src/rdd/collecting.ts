@@ -300,7 +300,7 @@ export abstract class Collecting<T> extends RddBase {
    *
    * The fields of objects become columns, the elements of tuples become the columns "0", "1" and so on, and any other
    * row becomes the column "value". Without a schema, columns keep the types of their source, as in a save. Otherwise
-   * numbers are Float64, bigints Int64, strings Utf8, Dates UTC timestamps in milliseconds, and Uint8Arrays
+   * numbers are Float64, bigints Int64, strings Utf8, Dates UTC timestamps in microseconds, and Uint8Arrays
    * Binary. `null`, `undefined` and missing fields are null. Values are never
    * rounded or truncated to fit. See docs/guide/arrow.md for nested values and the other types.
    *

@@ -1,4 +1,4 @@
-/** The driver's access to files, whether they are local, on an HTTP server or in a cloud store. See docs/libraries/extending-io.md. */
+/** The driver's access to files, whether they are local, on an HTTP server or in a cloud store. See docs/libraries/extending.md. */
 
 import type { DirectoryHandle, InputFile } from "../runtime/files/stored-files.js";
 

@@ -1,4 +1,4 @@
-/** Converts DuckDB's values to JavaScript. docs/libraries/sql-reading.md has the table of types. */
+/** Converts DuckDB's values to JavaScript. docs/libraries/sql-reference.md has the table of types. */
 
 import type {
   DuckDBBlobValue,

@@ -509,7 +509,7 @@ export class VolleyContext {
 
   /**
    * Returns an RDD with one plain object for each row of an `apache-arrow` Table, split into `numSlices` partitions of
-   * about equal size. Rows are converted when a job needs them, so do not modify the table afterwards. Not in Spark.
+   * about equal size. The call copies the columns, so later changes to the table have no effect. Not in Spark.
    *
    * 64-bit integers become bigints, decimals exact strings, dates and timestamps Dates,
    * binary values Uint8Arrays, lists arrays, structs objects and maps Maps. Nulls are `null`. See docs/guide/arrow.md.
