@@ -1,6 +1,6 @@
 /** The public API is documented, and every example in a doc comment runs and returns the result that it states. */
 
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -8,7 +8,6 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { RDD, VolleyContext, VolleyError } from "volley";
 import { apiItems } from "../../../scripts/api-reference/model.ts";
 import { referencePages } from "../../../scripts/api-reference/reference-pages.ts";
-import { ROOT } from "../../../scripts/workspace.mjs";
 import { CONSENSUS_NAMES, inConsensusWorld } from "./consensus-world.ts";
 import { docExamples, exampleModule } from "./example-module.ts";
 import { createWorld, writeFiles } from "./world.ts";
