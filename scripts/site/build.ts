@@ -23,7 +23,8 @@ const { app, project } = await convert();
 app.validate(project);
 await app.outputs.writeOutput({ name: "markdown", path: join(sources, "api") }, project);
 mkdirSync(join(sources, "reference"));
-for (const [path, text] of referencePages(await apiItems(project))) writeFileSync(join(sources, path), text);
+for (const [path, text] of referencePages(await apiItems(project)))
+  writeFileSync(join(sources, path), escapeTags(text));
 
 const vitepress = join(DOCS, "node_modules/vitepress/bin/vitepress.js");
 const env = { ...process.env, NODE_ENV: "production" };
@@ -37,6 +38,11 @@ const dead = findDeadLinks(output, base);
 for (const link of dead) console.error(`dead link: ${link}`);
 if (dead.length > 0 || app.logger.hasErrors() || app.logger.hasWarnings()) process.exitCode = 1;
 else console.log(`wrote ${output}. To see it, run: npm --prefix docs run preview`);
+
+/** VitePress would read the `<string>` of a type such as "array<string>" as an element, unless it is in code. */
+function escapeTags(markdown: string): string {
+  return markdown.replaceAll(/`[^`\n]*`|<(?!br>)/g, (text) => (text === "<" ? "&lt;" : text));
+}
 
 /** VitePress is not a dependency of the workspaces, so that `npm start` does not have to install it. */
 function installGenerator(): void {
