@@ -7,9 +7,9 @@ import type { DataFile, DeltaSnapshot, TableField } from "volley/formats";
 import { quoteName } from "../base/sql-text.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { type ExpressionTree, findAll, isExpression, type SelectTree } from "../logical/syntax-tree.js";
+import { FileStatistics } from "../sources/file-statistics.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { Action } from "../sources/table.js";
-import { boundsOfColumn } from "../sources/table-statistics.js";
 import { tableSqlType } from "../types/delta-types.js";
 import type { TypeId } from "../types/sql-type.js";
 import { collect, queryNode, ROWS, tableNode } from "./changes.js";
@@ -85,9 +85,10 @@ function boundsTest(
   tree: ExpressionTree,
 ): FileTest | undefined {
   if (column === undefined || other !== undefined) return undefined;
-  const found = boundsOfColumn(snapshot, column);
-  if (found === undefined || increasingType(tree, found.bounds.type.id) === undefined) return undefined;
-  const { type, min, max, hasNulls, hasValues } = found.bounds;
+  const statistics = new FileStatistics();
+  const bounds = statistics.hasBounds(column.type) ? statistics.boundsOf(column) : undefined;
+  if (bounds === undefined || increasingType(tree, bounds.type.id) === undefined) return undefined;
+  const { type, min, max, hasNulls, hasValues } = bounds;
   // Local time runs backwards when a zone changes its offset, which it has done by at most a day.
   const isLocal = TIMES.includes(type.id) && tree.class !== "COLUMN_REF" && settings.timeZone !== "UTC";
   const keyAt = (bound: string, sign: string) => {
@@ -95,7 +96,7 @@ function boundsTest(
     return `TRY(${key.replaceAll(rowColumn(column.name), () => `(${value})`)})`;
   };
   return {
-    statisticsOf: found.statisticsOf,
+    statisticsOf: ({ path }) => statistics.rowOf(snapshot.statistics.get(path)),
     query: `WITH bounds AS (SELECT position, ${keyAt(min, "-")} AS low, ${keyAt(max, "+")} AS high,
         coalesce(${hasNulls}, TRUE) AS has_nulls, coalesce(${hasValues}, TRUE) AS has_values FROM files)
       SELECT position FROM bounds ASOF LEFT JOIN keys ON bounds.low <= keys.${KEY}

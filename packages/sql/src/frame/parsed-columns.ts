@@ -1,11 +1,21 @@
 /**
  * Finds the columns of parsed JSON that DuckDB would parse several times. It moves a filter below a SELECT by copying the
- * expression of a column into each condition that reads it, but it moves none below an `unnest` of that column.
+ * expression of a column into each condition that reads it. The printer *pins* such a column with `unnest([value])`, below
+ * which no filter moves, so that it is computed once for all rows.
+ *
+ * A parse can fail, so pinning must not bring it rows that a condition would have kept from it. With `a` and `b` parsed:
+ *
+ * | Conditions                | Pinned  | Reason                                         |
+ * | ------------------------- | ------- | ---------------------------------------------- |
+ * | none                      | nothing | `a` is computed once anyway                    |
+ * | `a.x > 0 AND a.y > 0`     | `a`     | the first condition parses every row           |
+ * | `kind = 'raw' OR a.x > 0` | nothing | another column may keep a row from the parse   |
+ * | `a.x > 0 AND b.x > 0`     | nothing | each parse may keep a row from the other       |
  */
 
 import { footprintOf, hasTrait } from "../expression/footprint.js";
 import type { Bound } from "../expression/node.js";
-import { type Frame, framesIn, inputsOf } from "./node.js";
+import { type Frame, framesIn, inputsOf, type JoinFrame, type SelectFrame } from "./node.js";
 
 /** A value of a SELECT that parses JSON. */
 interface Parse {
@@ -13,81 +23,81 @@ interface Parse {
   readonly index: number;
 }
 
-/** What a filter would find below a frame. */
+/** What a value is computed from. */
+type Origin = Parse | "another column";
+
+/** The parses that conditions read. Each has true if the first such condition reads nothing else. */
+type Reads = ReadonlyMap<Parse, boolean>;
+
+/** What a filter finds on its way down through a frame. A frame has none if the filter would reach no parse. */
 interface Lineage {
-  /** By the ids of the columns in lower case: the parses that a column is computed from, and undefined for any other input. */
-  readonly origins: ReadonlyMap<string, readonly (Parse | undefined)[]>;
-  /** The parses that conditions have read. */
-  readonly filtered: readonly Parse[];
+  /** By the ids of the columns, in lower case. */
+  readonly origins: ReadonlyMap<string, readonly Origin[]>;
+  readonly reads: Reads;
 }
 
-/**
- * Returns the positions of the values that each SELECT should compute for all of its rows. A parse can fail, so it must not
- * reach rows that a condition keeps from it. It therefore qualifies only if the first condition on it reads nothing else,
- * and none reads another parse, which DuckDB would move below it.
- */
+/** Returns the positions of the values to pin in each SELECT. */
 export function filteredParses(root: Frame): Map<Frame, Set<number>> {
-  const verdicts: Verdicts = { wanted: new Set(), refused: new Set() };
   const lineages = new Map<Frame, Lineage>();
+  const parseToIsSafe = new Map<Parse, boolean>();
   for (const frame of framesIn(root)) {
     const inputs = inputsOf(frame).flatMap((input) => lineages.get(input) ?? []);
-    let lineage = frame.kind === "sort" ? inputs[0] : undefined;
-    if (frame.kind === "select" || frame.kind === "join")
-      lineage = lineageOf(frame, inputs, judgeConditions(frame, inputs, verdicts));
-    if (lineage !== undefined) lineages.set(frame, lineage);
+    if (frame.kind === "sort" && inputs[0] !== undefined) lineages.set(frame, inputs[0]);
+    if (frame.kind !== "select" && frame.kind !== "join") continue;
+    const reads = readsOf(frame, inputs);
+    // A frame that is used twice can have other conditions above each use.
+    for (const [parse, isAlone] of reads)
+      parseToIsSafe.set(parse, isAlone && reads.size === 1 && parseToIsSafe.get(parse) !== false);
+    if (passesFilters(frame) && (inputs.length > 0 || frame.values.some(isParse)))
+      lineages.set(frame, { origins: originsOfColumns(frame, inputs), reads });
   }
   const found = new Map<Frame, Set<number>>();
-  for (const { frame, index } of [...verdicts.wanted].filter((parse) => !verdicts.refused.has(parse)))
-    found.set(frame, (found.get(frame) ?? new Set<number>()).add(index));
+  for (const [{ frame, index }, isSafe] of parseToIsSafe) {
+    if (isSafe) found.set(frame, (found.get(frame) ?? new Set<number>()).add(index));
+  }
   return found;
 }
 
-interface Verdicts {
-  readonly wanted: Set<Parse>;
-  readonly refused: Set<Parse>;
-}
-
-type Projection = Extract<Frame, { kind: "select" | "join" }>;
-
-/** Judges the parses that the frame's conditions are the first to read. Returns all that conditions have read so far. */
-function judgeConditions(frame: Projection, inputs: readonly Lineage[], { wanted, refused }: Verdicts): Parse[] {
-  const filtered = new Set(inputs.flatMap((input) => input.filtered));
+/** Returns what the conditions of a frame, and those below it, read. */
+function readsOf(frame: SelectFrame | JoinFrame, inputs: readonly Lineage[]): Reads {
+  const reads = new Map(inputs.flatMap((input) => [...input.reads]));
   const conditions = frame.kind === "select" && inputs.length > 0 ? frame.conditions.flatMap(conjuncts) : [];
-  for (const origins of conditions.map((condition) => originsOf(condition, frame, inputs))) {
-    for (const parse of origins) {
-      if (parse === undefined || filtered.has(parse)) continue;
-      filtered.add(parse);
-      (origins.length === 1 ? wanted : refused).add(parse);
+  for (const condition of conditions) {
+    const origins = originsOf(condition, frame, inputs);
+    for (const origin of origins) {
+      if (origin !== "another column" && !reads.has(origin)) reads.set(origin, origins.length === 1);
     }
   }
-  if (filtered.size > 1) for (const parse of filtered) refused.add(parse);
-  return [...filtered];
+  return reads;
 }
 
-/** Returns undefined if a filter above the frame would find no parse. */
-function lineageOf(frame: Projection, inputs: readonly Lineage[], filtered: readonly Parse[]): Lineage | undefined {
-  const parses = (value: Bound) => hasTrait(footprintOf(value), "parse");
-  // A second `unnest` would be paired with the elements of a generator, and a star hides the positions of the values.
-  const isBarrier = frame.values.some((value) => hasTrait(footprintOf(value), "generator", "window", "draw", "star"));
-  if (isBarrier || (inputs.length === 0 && !frame.values.some(parses))) return undefined;
-  const origins = frame.values.map((value, index) => {
-    const id = frame.columns[index]?.id.toLowerCase() ?? "";
-    return [
-      id,
-      frame.kind === "select" && parses(value) ? [{ frame, index }] : originsOf(value, frame, inputs),
-    ] as const;
-  });
-  return { origins: new Map(origins), filtered };
+/** A second `unnest` would be paired with the elements of a generator, and a star hides the positions of the values. */
+function passesFilters({ values }: SelectFrame | JoinFrame): boolean {
+  return !values.some((value) => hasTrait(footprintOf(value), "generator", "window", "draw", "star"));
 }
 
-/** Returns the parses that an expression of the frame is computed from, and undefined for any other column. */
-function originsOf(node: Bound, frame: Frame, inputs: readonly Lineage[]): (Parse | undefined)[] {
-  const all = [...footprintOf(node).columns].flatMap((id) => {
+function isParse(value: Bound): boolean {
+  return hasTrait(footprintOf(value), "parse");
+}
+
+function originsOfColumns(frame: SelectFrame | JoinFrame, inputs: readonly Lineage[]): Map<string, Origin[]> {
+  const origins = new Map<string, Origin[]>();
+  for (const [index, { id }] of frame.columns.entries()) {
+    const value = frame.values[index] as Bound;
+    const parsesHere = frame.kind === "select" && isParse(value);
+    origins.set(id.toLowerCase(), parsesHere ? [{ frame, index }] : originsOf(value, frame, inputs));
+  }
+  return origins;
+}
+
+/** Returns the different origins of an expression of the frame. */
+function originsOf(node: Bound, frame: Frame, inputs: readonly Lineage[]): Origin[] {
+  const all = [...footprintOf(node).columns].flatMap((id): Origin[] => {
     const known = inputs.flatMap(({ origins }) => origins.get(id) ?? []);
     if (known.length > 0) return known;
     // The names in SQL text include those of fields.
     const isColumn = inputsOf(frame).some(({ columns }) => columns.some((each) => each.id.toLowerCase() === id));
-    return isColumn ? [undefined] : [];
+    return isColumn ? ["another column"] : [];
   });
   return [...new Set(all)];
 }

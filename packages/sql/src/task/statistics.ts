@@ -1,4 +1,19 @@
-/** Decides from the minimum and maximum of columns whether a set of rows can pass the filters of a scan. */
+/**
+ * Decides from the minimum and maximum of columns whether a set of rows can pass the filters of a scan. It rewrites a condition
+ * on rows into one on `Bounds`, which a file of a table or a row group of Parquet supplies.
+ *
+ * | Condition on a row     | Some row may pass if                            |
+ * | ---------------------- | ----------------------------------------------- |
+ * | `x < 5`                | `hasValues AND min < 5`                         |
+ * | `x >= 5`               | `hasValues AND max >= 5`                        |
+ * | `x >= 5`, for a float  | `hasValues AND (max >= 5 OR hasNan)`            |
+ * | `x = 5`                | `hasValues AND min <= 5 AND max >= 5`           |
+ * | `x IS NULL`            | `hasNulls`                                      |
+ * | `x IS NOT NULL`        | `hasValues`                                     |
+ * | `a AND b`, or `a OR b` | both rewritten conditions hold, or either does  |
+ *
+ * An unknown statistic is NULL, and rows are skipped only if the whole condition is false.
+ */
 
 import type { FieldReference, RangeTest } from "../logical/nodes.js";
 import { isFloat, isNumeric, isOneOf, type SqlType } from "../types/sql-type.js";
