@@ -9,7 +9,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DuckDBConnection, DuckDBInstance, DuckDBType, DuckDBValue } from "@duckdb/node-api";
 import { VolleyError } from "volley";
-import { BASE_SETTINGS, CORRECTED_FUNCTIONS, duckdb, FAULTY_OPTIMIZERS, planningError } from "../base/duckdb.js";
+import {
+  BASE_SETTINGS,
+  CORRECTED_FUNCTIONS,
+  duckdb,
+  FAULTY_OPTIMIZERS,
+  planningError,
+  TOO_DEEP,
+} from "../base/duckdb.js";
+import { queryTooDeep } from "../base/limits.js";
 import { INPUT_POSITION, quoteString } from "../base/sql-text.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { parseTree, type QueryTree, stringifyTree } from "../logical/syntax-tree.js";
@@ -94,6 +102,8 @@ export class Analyzer {
   readonly functions = FUNCTIONS;
   readonly #connection: DuckDBConnection;
   readonly #tableIds: number[] = [];
+  /** DuckDB's type for the SQL of a typed NULL. The columns and the tables of a query have few different ones. */
+  readonly #nullToType = new Map<string, DuckDBType>();
   /** A query is parsed once to find its views, and right afterwards to be resolved. */
   #lastParsed: { readonly sql: string; readonly tree: QueryTree } | undefined;
   #queue: Promise<unknown> = Promise.resolve();
@@ -165,9 +175,11 @@ export class Analyzer {
     const nulls = columns.map(({ type }) =>
       containsVariant(type) ? encode(`CAST(NULL AS ${type.sql})`, type) : `NULL::${type.sql}`,
     );
-    const types = await this.#nativeColumnsOf(`SELECT ${nulls.join(", ")}`);
+    const unknown = [...new Set(nulls)].filter((sql) => !this.#nullToType.has(sql));
+    const found = unknown.length === 0 ? [] : await this.#nativeColumnsOf(`SELECT ${unknown.join(", ")}`);
+    for (const [index, { type }] of found.entries()) this.#nullToType.set(unknown[index]!, type);
     const id = ++lastTableId;
-    const named = types.map(({ type }, index) => ({ name: columns[index]!.name, type }));
+    const named = columns.map(({ name }, index) => ({ name, type: this.#nullToType.get(nulls[index]!)! }));
     declaredTables.set(id, { columns: named, estimatedRows });
     this.#tableIds.push(id);
     return id;
@@ -186,6 +198,7 @@ export class Analyzer {
     const [[json]] = (await this.query("SELECT json_serialize_sql($sql)", textParameter("sql", sql))) as [[string]];
     const parsed = parseTree(json) as ParseResult;
     if (parsed.error_type === "parser") {
+      if (TOO_DEEP.test(parsed.error_message ?? "")) throw queryTooDeep();
       throw new VolleyError("SQL_PARSE", `${parsed.error_message}${excerpt(sql, parsed.position)}`);
     }
     const [statement, ...others] = parsed.statements ?? [];

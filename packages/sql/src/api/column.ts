@@ -235,7 +235,6 @@ export class WindowSpec {
       };
       return { ...node, read };
     }
-    const window = template(operands, (...sql) => interpolate(parts, sql));
     const entry: Partial<SparkFunction> | undefined = node.kind === "call" ? OPERATIONS[node.name] : undefined;
     if (node.kind !== "call" || entry?.kind === undefined || entry.kind === "generator")
       throw new VolleyError(
@@ -243,9 +242,14 @@ export class WindowSpec {
         "over follows an aggregate or a window function, as in sum(c.total).over(window)",
       );
     const name = followsIds && /^(dense_)?rank$/.test(node.name) ? "row_number" : node.name;
-    const ordered = followsIds ? template([window], String, ["ordered", "unstable"]) : window;
-    const framed = this.#frame.startsWith("ROWS") ? template([ordered], String, ["ordered", "unstable"]) : ordered;
-    return { kind: "window", name, operands: [...node.operands, framed] };
+    const separatesTies = followsIds || this.#frame.startsWith("ROWS");
+    const window = template(
+      operands,
+      (...sql) => interpolate(parts, sql),
+      separatesTies ? ["ordered", "unstable"] : [],
+    );
+    const directions = [...this.#partitions.map(() => ""), ...this.#order.map(({ direction }) => direction)];
+    return { kind: "window", name, operands: [...node.operands, window], ...(operands.length > 0 && { directions }) };
   }
 
   /** Whether it is ordered by generated ids. */

@@ -5,11 +5,11 @@ import { formatTable, requireInteger } from "volley/internal";
 import { declareRowType, isRecord } from "volley/schema";
 import { displayedText } from "../base/sql-text.js";
 import { Cache } from "../execution/cache.js";
-import type { QueryNode } from "../execution/query-builder.js";
+import type { QueryBuilder, QueryNode } from "../execution/query-builder.js";
 import { call, template } from "../expression/node.js";
 import { itemsOf } from "../frame/columns.js";
 import { project } from "../frame/merge.js";
-import type { LimitFrame, SetFrame } from "../frame/node.js";
+import type { Frame, LimitFrame, SetFrame } from "../frame/node.js";
 import { arrowSchema } from "../types/arrow-schema.js";
 import { structType } from "../types/sql-type.js";
 import { valueTypeOf } from "../types/value-types.js";
@@ -26,7 +26,7 @@ import { partitioned, partitionedLike, repartition } from "./partitioning.js";
 import * as frames from "./projections.js";
 import { recordCall } from "./recorded-calls.js";
 import type { FieldPathName, FrameKind, Nullable, Picked, Row, WithBigints } from "./row-types.js";
-import { fractionOfStratum, randomRows, rowsWithDraw } from "./sampling.js";
+import { type Fraction, fractionOfStratum, randomRows, rowsWithDraw } from "./sampling.js";
 import { setOperation, unitedNames } from "./set-operations.js";
 import { describeColumns, type PivotValue, quantiles, requireStatistics } from "./summaries.js";
 import { DataFrameWriter } from "./writer.js";
@@ -92,9 +92,7 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
   sample(fraction: number, seed?: number): DataFrame<T, Q> {
     if (typeof fraction !== "number" || !(fraction >= 0 && fraction <= 1))
       throw invalidArgument("sample", "a fraction from 0 to 1, and then a seed", fraction);
-    if (seed === undefined) return this.derive("sample", (input) => randomRows(input, fraction));
-    requireInteger(seed, "sample", "the seed", Number.MIN_SAFE_INTEGER);
-    return this.derive("sample", (input, builder) => rowsWithDraw(input, { seed, from: 0, to: fraction }, builder));
+    return this.#sample("sample", seed, () => fraction);
   }
 
   /**
@@ -116,11 +114,20 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
       strata.map(([, fraction]) => fraction),
       "sampleBy",
     );
-    if (seed !== undefined) requireInteger(seed, "sampleBy", "the seed", Number.MIN_SAFE_INTEGER);
-    return this.derive("sampleBy", (input, builder) => {
-      const to = fractionOfStratum(input, name, strata, builder);
-      return seed === undefined ? randomRows(input, to) : rowsWithDraw(input, { seed, from: 0, to }, builder);
-    });
+    return this.#sample("sampleBy", seed, (input, builder) => fractionOfStratum(input, name, strata, builder));
+  }
+
+  #sample(
+    method: string,
+    seed: number | undefined,
+    fractionOf: (input: Frame, builder: QueryBuilder) => Fraction,
+  ): DataFrame<T, Q> {
+    if (seed === undefined)
+      return this.derive(method, (input, builder) => randomRows(input, fractionOf(input, builder)));
+    requireInteger(seed, method, "the seed", Number.MIN_SAFE_INTEGER);
+    const build = (input: Frame, builder: QueryBuilder) =>
+      rowsWithDraw(input, { seed, from: 0, to: fractionOf(input, builder) }, builder);
+    return this.derive(method, build, this.node.names, [this.node]);
   }
 
   /**

@@ -13,7 +13,7 @@ const SAMPLED = `${GENERATED_PREFIX}sampled`;
 const POPULATION = `${GENERATED_PREFIX}population`;
 
 /** A fraction, or the expression that computes it for each row. */
-type Fraction = number | Bound;
+export type Fraction = number | Bound;
 
 const double = (value: number) => literal(`CAST('${value}' AS DOUBLE)`);
 
@@ -48,6 +48,7 @@ function withDrawIn(drawn: Frame, from: number, to: Fraction): Frame {
  * Keeps the rows whose draw, a number from 0 up to 1, is in a range. The draw is a hash of the seed, the row, its number
  * among equal rows, and the number of all rows. Unlike `random()`, it does not depend on the partitions, the threads or
  * the rest of the query. Without the number of all rows, a sample of a sample with the same seed would repeat its draws.
+ * It reads `input` twice.
  */
 export async function rowsWithDraw(
   input: Frame,
@@ -60,7 +61,7 @@ export async function rowsWithDraw(
   const floats = columns.filter(({ type }) => isFloat(type)).map(({ sql }) => sql);
   const copy = `row_number() OVER (PARTITION BY ${keys} ORDER BY ${[...floats, `hash(${keys})`].join(", ")})`;
   const draw = `(hash(hash(${keys}, ${copy}, CAST(${seed} AS BIGINT), (SELECT count(*) FROM ${POPULATION}))) >> 11) / ${2 ** 53}`;
-  const sql = `WITH ${POPULATION} AS (FROM ${SAMPLED}) SELECT *, ${draw} AS ${DRAW} FROM ${POPULATION}`;
-  const drawn = await builder.text([{ name: SAMPLED, frame: input }], sql);
+  const inputs = [SAMPLED, POPULATION].map((name) => ({ name, frame: input }));
+  const drawn = await builder.text(inputs, `SELECT *, ${draw} AS ${DRAW} FROM ${SAMPLED}`);
   return withDrawIn({ ...drawn, columns: [...input.columns, { name: DRAW, id: DRAW }] }, from, to);
 }

@@ -5,9 +5,10 @@ import { refuseConversion } from "../execution/converted-keys.js";
 import { mixedColumn } from "../execution/mixed-columns.js";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import { type Bound, call } from "../expression/node.js";
-import { findColumn, itemOf, itemsOf, matchingColumns, sameName, withIds } from "../frame/columns.js";
+import { findColumn, itemOf, itemsOf, sameName, withIds } from "../frame/columns.js";
 import { project, withPlainNames } from "../frame/merge.js";
 import type { Frame, SetFrame } from "../frame/node.js";
+import { unitedRead } from "../sources/united-reads.js";
 import { mixesLocalTime } from "../spark/repeated-hour.js";
 import { isRoundedToFloat } from "../types/changed-values.js";
 import { childType, fieldType, INSTANT, type SqlType, structType } from "../types/sql-type.js";
@@ -28,6 +29,10 @@ export async function setOperation(
   const left = withPlainNames(sides[0]);
   const right = withPlainNames(sides[1]);
   const result = combine(left, operator, right);
+  if (operator.startsWith("UNION") && left.kind === "scan" && right.kind === "scan") {
+    const table = unitedRead(builder.tableOf(left), builder.tableOf(right), builder.action);
+    if (table !== undefined) return builder.storedFrame({ table, columns: result.columns });
+  }
   const typesOf = async (frame: Frame) => structType(await builder.describe(frame));
   const types = [await typesOf(left), await typesOf(right)] as const;
   if (method !== "unionByName") checkOrder(method, [left, right], types, builder);
@@ -35,8 +40,10 @@ export async function setOperation(
   // The type of a Date depends on what it meets, so only the result shows which columns have instants.
   const combined = timeZone !== "UTC" && mixesLocalTime(...types) ? await typesOf(result) : undefined;
   const nameToConversion = new Map<string, "as_double" | "as_instant">();
+  const sidesByName = types.map(({ children }) => byName(children));
   for (const { name } of result.columns) {
-    const [one, other = one] = types.flatMap((side) => fieldType(side, [name]) ?? []) as [SqlType, SqlType?];
+    const found = sidesByName.flatMap((side) => side.get(name.toLowerCase())?.type ?? []);
+    const [one, other = one] = found as [SqlType, SqlType?];
     const conflict = mixedColumn(name, one, other);
     if (conflict !== undefined)
       throw new VolleyError("SQL_ANALYSIS", `${method}: ${conflict}. Cast one of them, or read both with one schema`);
@@ -75,27 +82,34 @@ function checkOrder(
   const [names, others] = [left, right].map(({ columns }) =>
     columns.map(({ name }) => JSON.stringify(name)).join(", "),
   );
-  const byName = method === "union" ? "use unionByName" : `call select(${names}) on the other side`;
+  const advice = method === "union" ? "use unionByName" : `call select(${names}) on the other side`;
   builder.warn(
     "COLUMN_ORDER_DIFFERS",
     `${method}: one side has the columns ${names}, and the other ${others}. Spark would match them by position. ` +
-      `To match them by name, ${byName}. To match them by position, call toDF(${names}) on the other side`,
+      `To match them by name, ${advice}. To match them by position, call toDF(${names}) on the other side`,
   );
 }
 
 function combine(left: Frame, operator: Operator, right: Frame): Frame {
-  const isByName = operator === "UNION ALL BY NAME";
+  const onLeft = byName(left.columns);
+  const onRight = byName(right.columns);
   // Only a union has rows of the right side.
   const declaredOnRight = (name: string) =>
-    operator.startsWith("UNION") ? matchingColumns(right.columns, name)[0]?.declared : undefined;
+    operator.startsWith("UNION") ? onRight.get(name.toLowerCase())?.declared : undefined;
   const own = left.columns.map((column) => ({ ...column, declared: column.declared ?? declaredOnRight(column.name) }));
-  const added = right.columns.filter(
-    ({ name }) => !own.some((column) => column.name.toLowerCase() === name.toLowerCase()),
-  );
-  if (isByName) return { kind: "set", left, right, operator, columns: withIds([...own, ...added]) };
+  const added = right.columns.filter(({ name }) => !onLeft.has(name.toLowerCase()));
+  if (operator === "UNION ALL BY NAME")
+    return { kind: "set", left, right, operator, columns: withIds([...own, ...added]) };
   for (const { name } of added) findColumn(left.columns, name);
+  if (left.columns.every(({ name }, index) => name === right.columns[index]?.name))
+    return { kind: "set", left, right, operator, columns: own };
   const reordered = left.columns.map(({ name }) => ({ ...itemOf(findColumn(right.columns, name)), name }));
   return { kind: "set", left, right: project(right, reordered), operator, columns: own };
+}
+
+/** The keys are in lower case. */
+function byName<Named extends { readonly name: string }>(all: readonly Named[]): Map<string, Named> {
+  return new Map(all.map((each) => [each.name.toLowerCase(), each]));
 }
 
 export function unitedNames(left: Names, right: Names): Names {

@@ -32,6 +32,7 @@ const EMPTY = `${GENERATED_PREFIX}empty_`;
 export async function findPivot(source: QueryNode, column: string, { action }: QueryBuilder): Promise<Pivot> {
   const node: QueryNode = {
     site: source.site,
+    inputs: () => [source],
     async build(builder) {
       const input = await builder.resolve(source);
       const values = project(input, [{ name: "v", value: scopeOf(input).find(column, undefined) }]);
@@ -65,6 +66,11 @@ export async function pivot(
   const [{ type }, ...results] = (await builder.describe(grouped)).slice(keyCount) as [Field, ...Field[]];
   // Spark moves only numbers and booleans. With any other aggregate, it computes each cell, also from no rows.
   const fillsCells = results.some((result) => !isNumeric(result.type) && result.type.id !== "BOOLEAN");
+  // As in Spark, a sum of integers is a BIGINT. DuckDB needs several times the memory for each cell of 128 bits.
+  const isSum = (index: number) => results[index]?.type.id === "HUGEINT" && builder.hasOnlySums(grouped);
+  const sources = computed.map(({ value }, index) =>
+    isSum(index) ? template([value], (sum) => `CAST(${sum} AS BIGINT)`) : value,
+  );
   const items = values.flatMap((value) => {
     // As a DOUBLE, 0.1 equals no FLOAT.
     const isCast = isText || type.id === "FLOAT";
@@ -72,12 +78,14 @@ export async function pivot(
       [pivoted.value, builder.parameters.add(value)],
       (x, constant) => `${x} IS NOT DISTINCT FROM ${isCast ? `CAST(${constant} AS ${type.sql})` : constant}`,
     );
-    return computed.map(({ name, value: result, declared }, index): Item => {
+    return computed.map(({ name, declared }, index): Item => {
       const label = aggregates.length === 1 ? String(value) : `${value}_${name}`;
       // With FILTER, DuckDB would keep a copy of every cell's operand for each cell.
-      const cell = template([result, isValue], (x, test) => `any_value(CASE WHEN ${test} THEN ${x} END)`, [
-        "aggregate",
-      ]);
+      const cell = template(
+        [sources[index] as Bound, isValue],
+        (x, test) => `any_value(CASE WHEN ${test} THEN ${x} END)`,
+        ["aggregate"],
+      );
       const filled = template<Bound>(
         [isValue, cell, { kind: "column", id: `${EMPTY}${index}` }],
         (test, found, empty) => `CASE WHEN bool_or(${test}) THEN ${found} ELSE first(${empty}) END`,

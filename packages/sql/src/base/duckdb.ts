@@ -5,6 +5,7 @@ import type * as NodeBindings from "@duckdb/node-bindings";
 import { type ErrorCode, VolleyError } from "volley";
 import { requirePeer } from "volley/extend";
 import { nullValueHint, requireFromPeer } from "volley/internal";
+import { queryTooDeep } from "./limits.js";
 
 const PACKAGE = "@duckdb/node-api";
 
@@ -107,6 +108,9 @@ export function parseError(error: unknown): { kind: string; text: string } {
   return { kind, text: marked ?? text.replace(/\s*\nLINE \d+:.*$/s, "").trim() };
 }
 
+/** DuckDB's own advice is a SET, which a query cannot run. */
+export const TOO_DEEP = /^Max(imum)? (expression|tree) depth/;
+
 const PLANNING_CODES: Readonly<Record<string, ErrorCode>> = {
   Parser: "SQL_PARSE",
   Permission: "SQL_UNSUPPORTED",
@@ -119,6 +123,7 @@ const PLANNING_CODES: Readonly<Record<string, ErrorCode>> = {
 export function planningError(error: unknown): VolleyError {
   if (VolleyError.is(error)) return error;
   const { kind, text } = parseError(error);
+  if (TOO_DEEP.test(text)) return queryTooDeep();
   const code = PLANNING_CODES[kind] ?? "SQL_ANALYSIS";
   // DuckDB suggests its own catalog tables, which are not views of the session.
   const message = /^Table with name .* does not exist/.test(text)
@@ -131,6 +136,7 @@ export function planningError(error: unknown): VolleyError {
 export function executionError(error: unknown): VolleyError {
   if (VolleyError.is(error)) return error;
   const { kind, text } = parseError(error);
+  if (TOO_DEEP.test(text)) return queryTooDeep();
   if (text.startsWith(INVALID_DATA_MARK)) return new VolleyError("INVALID_DATA", text.slice(INVALID_DATA_MARK.length));
   if (text.startsWith(DEFAULT_IGNORED_MARK))
     return new VolleyError("DEFAULT_IGNORED", text.slice(DEFAULT_IGNORED_MARK.length));

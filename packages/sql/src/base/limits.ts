@@ -14,3 +14,10 @@ export function nestedTooDeeply(subject: string, advice: string): VolleyError {
     `${subject} is nested more than ${NESTING_MAX} levels deep, which is the limit. ${advice}`,
   );
 }
+
+export function queryTooDeep(): VolleyError {
+  return nestedTooDeeply(
+    "the query",
+    "Divide a long expression among several calls of withColumn, and a long chain of steps with localCheckpoint",
+  );
+}

@@ -257,7 +257,7 @@ export class BoundQuery {
   }
 
   #distribution(reason: string | undefined): Distribution {
-    return chooseDistribution(this.#builder.action, this.#builder.reasonToDistribute() ?? reason);
+    return chooseDistribution(this.#builder.action, this.#builder.reasonToDistribute(this.frame) ?? reason);
   }
 
   #taskSize(reason: string | undefined): TaskSize {

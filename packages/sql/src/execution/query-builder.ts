@@ -12,10 +12,17 @@ import { type Footprint, footprintOf, footprintOfText, hasTrait } from "../expre
 import type { Bound, Expression } from "../expression/node.js";
 import { keyOf, memoryOf } from "../expression/session-memory.js";
 import { type Scope, visibleColumns, withIds } from "../frame/columns.js";
-import { type Frame, type FrameColumn, type NamedFrame, type ScanFrame, wholeFootprint } from "../frame/node.js";
+import {
+  type Frame,
+  type FrameColumn,
+  framesIn,
+  type NamedFrame,
+  type ScanFrame,
+  wholeFootprint,
+} from "../frame/node.js";
 import { withOrigin } from "../frame/origins.js";
 import { namedScan, type PrintContext, Printer, type WriteScan } from "../frame/print.js";
-import { isRepetitive, mayVary } from "../frame/share.js";
+import { isCostlyToRepeat, mayVary } from "../frame/share.js";
 import type { QueryTree } from "../logical/syntax-tree.js";
 import type { Action, RegisteredFunction, Table } from "../sources/table.js";
 import { containsMap } from "../spark/ordering.js";
@@ -136,7 +143,7 @@ export class QueryBuilder {
     const { columns } = frame;
     // Each plan reads the clock once.
     const readsClockTwice = isPlannedApart && hasTrait(wholeFootprint(frame), "clock");
-    if (!readsClockTwice && !isRepetitive(frame) && !(await mayVary(frame, this))) return frame;
+    if (!readsClockTwice && !isCostlyToRepeat(frame) && !(await mayVary(frame, this))) return frame;
     if (!isPlannedApart || this.action.isDryRun)
       return { kind: "shared", input: frame, name: `${GENERATED_PREFIX}shared_${this.#sharedCount++}_`, columns };
     return this.storedFrame({
@@ -239,9 +246,9 @@ export class QueryBuilder {
 
   /** Whether a map may come from a table, a parameter or a function. Only those of Spark's functions are sorted by key. */
   get hasStoredMaps(): boolean {
-    const columns = [...this.#tables.values()].flatMap((table) => table.columns);
+    const hasMap = ({ type }: { readonly type: SqlType }) => containsMap(type);
     const named = [...this.#definitions].flatMap(({ typeNames }) => typeNames);
-    const isTyped = [...columns, ...this.parameters.all].some(({ type }) => containsMap(type));
+    const isTyped = this.#sources.some(({ columns }) => columns.some(hasMap)) || this.parameters.all.some(hasMap);
     return isTyped || named.some((name) => /\bmap\b/i.test(name));
   }
 
@@ -262,6 +269,11 @@ export class QueryBuilder {
     return this.#tables;
   }
 
+  /** The tables that the user has named. */
+  get #sources(): Table[] {
+    return [...this.#tables.values()].filter(({ isUnited }) => !isUnited);
+  }
+
   /**
    * Describes a query by values that are the same in every process, and in later versions. `numberOf` identifies a table,
    * whose own id depends on earlier queries.
@@ -277,7 +289,7 @@ export class QueryBuilder {
       passNulls,
     ]);
     const query = calls ?? [await this.#stableText(frame, numberOf), this.parameters.all.map(({ value }) => value)];
-    return [query, functions, Array.from(this.#tables.values(), numberOf)];
+    return [query, functions, this.#sources.map(numberOf)];
   }
 
   /** Returns the text and the parameters of a query that has no recorded calls. */
@@ -350,16 +362,17 @@ export class QueryBuilder {
   }
 
   /** Returns why a query cannot run as one DuckDB query, if it cannot. */
-  reasonToDistribute(): string | undefined {
+  reasonToDistribute(frame: Frame): string | undefined {
     if (this.callsFunctions) return "it calls a JavaScript function";
     if (this.#readsCache) return "it reads a cache";
-    if (this.#tables.size > WHOLE_SOURCES_MAX) return `it reads more than ${WHOLE_SOURCES_MAX} sources`;
+    const scans = framesIn(frame).filter(({ kind }) => kind === "scan");
+    if (scans.length > WHOLE_SOURCES_MAX) return `it reads more than ${WHOLE_SOURCES_MAX} sources`;
     return [...this.#tables.values()].map(({ whole }) => whole).find((whole) => typeof whole === "string");
   }
 
   /** Returns what decides the rows of a planned query, without the ids that depend on earlier queries. */
   async definitionOf(frame: Frame) {
-    const tables = [...this.#tables.values()];
+    const tables = this.#sources;
     const definition = [
       await this.stableDescription(frame, (table) => tables.indexOf(table)),
       this.action.settings.timeZone,

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { hasNanoseconds } from "volley/schema";
-import { NESTING_MAX, nestedTooDeeply } from "../base/limits.js";
+import { NESTING_MAX, queryTooDeep } from "../base/limits.js";
 import type { Binder, Names } from "./binder.js";
 import { footprintOf } from "./footprint.js";
 import { bindText } from "./fragment.js";
@@ -21,8 +21,7 @@ import { argumentTypes } from "./user-calls.js";
 
 /** Binds one node after the other, so that the parameters have the same numbers in every action. */
 export async function bind(node: Expression, scope: Names, builder: Binder, depth = 0): Promise<Bound> {
-  if (depth > NESTING_MAX)
-    throw nestedTooDeeply("a column", "Compute a part of it in a step of its own, and cache that");
+  if (depth > NESTING_MAX) throw queryTooDeep();
   const bindAll = async (nodes: readonly Expression[]) => {
     const bound: Bound[] = [];
     for (const each of nodes) bound.push(await bind(each, scope, builder, depth + 1));

@@ -70,12 +70,13 @@ const nodeToFootprint = new WeakMap<Bound, Footprint>();
 /** Returns the footprint of a node and of all that is below it. */
 export function footprintOf(node: Bound): Footprint {
   const footprint =
-    nodeToFootprint.get(node) ?? combineFootprints([...childrenOf(node).map(footprintOf), ownFootprint(node)]);
+    nodeToFootprint.get(node) ?? combineFootprints([...childrenOf(node).map(footprintOf), footprintAlone(node)]);
   nodeToFootprint.set(node, footprint);
   return footprint;
 }
 
-function ownFootprint(node: Bound): Footprint {
+/** Returns the footprint of a node without that of its children. */
+export function footprintAlone(node: Bound): Footprint {
   switch (node.kind) {
     case "column":
       return { ...NO_FOOTPRINT, columns: new Set([node.id.toLowerCase()]) };

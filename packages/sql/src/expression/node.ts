@@ -85,6 +85,8 @@ export interface WindowNode<Child> {
   readonly kind: "window";
   readonly name: OperationName;
   readonly operands: readonly Child[];
+  /** Set if the window has keys, which are its operands: the direction of each, or "" for a key of the partitions. */
+  readonly directions?: readonly string[] | undefined;
 }
 
 /** SQL that is the same for all types of its operands. */

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate } from "node:timers/promises";
-import { quoteName } from "../base/sql-text.js";
+import { GENERATED_PREFIX, quoteName } from "../base/sql-text.js";
 import { OPERATIONS, writeCall } from "../spark/function-table.js";
 import { literalOperand, Operand, parameterOperand, UNKNOWN } from "../spark/operand.js";
 import type { QueryParameter } from "../types/parameters.js";
@@ -12,6 +12,9 @@ import { childType, type Field, listType, mapType, type SqlType, structType } fr
 import { combineFootprints, type Footprint, footprintOf, hasTrait } from "./footprint.js";
 import { type Bound, type CallNode, type ColumnNode, type FragmentNode, interpolate, type LambdaNode } from "./node.js";
 import { keyOf } from "./session-memory.js";
+
+/** A column takes the place of a longer operand when the calls around it are bound, which would each bind it again. */
+const REBOUND_LENGTH_MAX = 1000;
 
 /** The columns of an input, by their ids. */
 export interface TypedInput {
@@ -51,6 +54,7 @@ function columnSql({ id, side }: Pick<ColumnNode, "id" | "side">): string {
 export class Resolver {
   readonly #inputs: readonly TypedInput[];
   readonly #context: TypeContext;
+  readonly #longOperandToType = new Map<Bound, SqlType>();
   #batch: { readonly requests: Request[]; readonly fields: Promise<Field[]> } | undefined;
 
   constructor(inputs: readonly TypedInput[], context: TypeContext) {
@@ -100,9 +104,29 @@ export class Resolver {
     if (constant !== undefined) return constant;
     const sql = await this.sql(node);
     const footprint = footprintOf(node);
-    const type =
-      (node.kind === "column" ? this.#columnType(node) : undefined) ?? (await this.#typeOf({ sql, footprint }));
+    const known = node.kind === "column" ? this.columnType(node) : await this.#typeWithStandIns(node);
+    const type = known ?? (await this.#typeOf({ sql, footprint }));
+    // An input has a query of its own if SQL could not name a type.
+    if (sql.length > REBOUND_LENGTH_MAX && this.#inputs.every((input) => input.sql === undefined))
+      this.#longOperandToType.set(node, type);
     return new Operand(sql, withoutArrays(type), { name: nameOf(node), hasSubquery: hasTrait(footprint, "subquery") });
+  }
+
+  /** Binds an expression with a column in place of each long operand. Returns undefined if it has none. */
+  async #typeWithStandIns(root: Bound): Promise<SqlType | undefined> {
+    if (this.#longOperandToType.size === 0) return undefined;
+    const fields: Field[] = [];
+    const shorten = (node: Bound): Bound => {
+      const type = this.#longOperandToType.get(node);
+      if (type === undefined) return "operands" in node ? { ...node, operands: node.operands.map(shorten) } : node;
+      const name = `${GENERATED_PREFIX}operand${this.#inputs.length}_${fields.length}_`;
+      fields.push({ name, type });
+      return { kind: "column", id: name };
+    };
+    const short = shorten(root);
+    if (fields.length === 0) return undefined;
+    const resolver = new Resolver([...this.#inputs, { fields }], this.#context);
+    return resolver.#typeOf({ sql: await resolver.sql(short), footprint: footprintOf(short) });
   }
 
   /** The type of the result is UNKNOWN, unless the entry can tell it. */
@@ -136,9 +160,12 @@ export class Resolver {
     return this.#context.specialize(sql, (written) => this.#select([written], footprint), this.parametersOf(footprint));
   }
 
-  #columnType({ id, side }: ColumnNode): SqlType | undefined {
-    const inputs = this.#inputs.filter((input) => input.side === side);
-    return inputs.flatMap(({ fields }) => fields).find(({ name }) => name === id)?.type;
+  columnType({ id, side }: ColumnNode): SqlType | undefined {
+    for (const input of this.#inputs) {
+      const field = input.side === side ? input.fields.find(({ name }) => name === id) : undefined;
+      if (field !== undefined) return field.type;
+    }
+    return undefined;
   }
 
   async #typeOf(request: Request): Promise<SqlType> {

@@ -3,8 +3,9 @@
  * number of nested queries times the number of their columns.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { VolleyError } from "volley";
-import { footprintOf, hasTrait } from "../expression/footprint.js";
+import { footprintAlone, footprintOf, hasTrait } from "../expression/footprint.js";
 import { type Bound, childrenOf } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
 import { itemOf, itemsOf, requireDistinctNames, visibleColumns, withIds } from "./columns.js";
@@ -12,6 +13,10 @@ import type { Frame, Item, SelectFrame } from "./node.js";
 
 /** Substituting an expression that is used twice doubles its size, so a chain of them has to end. */
 const MAX_SUBSTITUTED_NODES = 24;
+/** A step that needs the types of its input binds that SELECT, and so every condition that was merged into it. */
+const MAX_MERGED_CONDITIONS = 16;
+/** These change or depend on the other rows or columns of their SELECT. */
+const OWN_SELECT_TRAITS = ["window", "generator", "aggregate", "subquery", "star", "draw"] as const;
 
 /** Returns the columns `items`, which are expressions over `input`. */
 export function project(input: Frame, items: readonly Item[]): Frame {
@@ -19,7 +24,7 @@ export function project(input: Frame, items: readonly Item[]): Frame {
     throw new VolleyError("SQL_ANALYSIS", "a DataFrame must have at least one column");
   const values = items.map(({ value }) => value);
   const own = { kind: "select", input, columns: withIds(items), values, conditions: [] } as const;
-  if (!canMerge(input) || values.some(needsOwnSelect)) return own;
+  if (!isOpen(input) || !canShareSelect(input.values, values)) return own;
   const rebased = rebase(values, input);
   return rebased === undefined ? own : { ...own, input: input.input, values: rebased, conditions: input.conditions };
 }
@@ -28,8 +33,10 @@ export function project(input: Frame, items: readonly Item[]): Frame {
 export function filter(input: Frame, condition: Bound): Frame {
   const values = itemsOf(input).map(({ value }) => value);
   const own = { kind: "select", input, columns: input.columns, values, conditions: [condition] } as const;
-  const rebased = canMerge(input) && isPlain(condition) ? rebase([...values, condition], input) : undefined;
-  if (rebased === undefined || input.kind !== "select") return own;
+  if (!isOpen(input) || input.conditions.length >= MAX_MERGED_CONDITIONS) return own;
+  if (!isPlain(condition) || input.values.some(needsOwnSelect)) return own;
+  const rebased = rebase([...values, condition], input);
+  if (rebased === undefined) return own;
   const conditions = [...input.conditions, ...rebased.slice(-1)];
   return { ...own, input: input.input, values: rebased.slice(0, -1), conditions };
 }
@@ -50,14 +57,30 @@ export function withPlainNames(frame: Frame): Frame {
   return visible(frame);
 }
 
-/** These change or depend on the other rows or columns of their SELECT. */
 function needsOwnSelect(node: Bound): boolean {
-  return hasTrait(footprintOf(node), "window", "generator", "aggregate", "subquery", "star", "draw");
+  return hasTrait(footprintOf(node), ...OWN_SELECT_TRAITS);
 }
 
 /** A condition that is not plain could see other rows, or fail, if it were reordered with a later one. */
-function canMerge(frame: Frame): frame is SelectFrame {
-  return frame.kind === "select" && !frame.values.some(needsOwnSelect) && frame.conditions.every(isPlain);
+function isOpen(frame: Frame): frame is SelectFrame {
+  return frame.kind === "select" && frame.conditions.every(isPlain);
+}
+
+/** Two steps with windows share a SELECT if all have the same keys, so that the rows keep the order of the last window. */
+function canShareSelect(below: readonly Bound[], above: readonly Bound[]): boolean {
+  const [first, ...others] = below.flatMap(windowKeysIn);
+  const added = above.flatMap(windowKeysIn);
+  if (added.length === 0) return !below.some(needsOwnSelect);
+  return first !== undefined && [...others, ...added].every((keys) => isDeepStrictEqual(keys, first));
+}
+
+/** Returns the keys of each window in an expression, and undefined for anything else that needs its own SELECT. */
+function windowKeysIn(node: Bound): unknown[] {
+  if (!needsOwnSelect(node)) return [];
+  const children = childrenOf(node);
+  if (node.kind === "window" && node.directions !== undefined && !children.some(needsOwnSelect))
+    return [[node.directions, childrenOf(children.at(-1) as Bound)]];
+  return hasTrait(footprintAlone(node), ...OWN_SELECT_TRAITS) ? [undefined] : children.flatMap(windowKeysIn);
 }
 
 /** Whether an expression is cheap, and means the same wherever and however often it is written. */

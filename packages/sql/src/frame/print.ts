@@ -7,7 +7,7 @@ import { VolleyError } from "volley";
 import { restoreTypes } from "../analysis/collations.js";
 import { GENERATED_PREFIX, quoteName, withTables } from "../base/sql-text.js";
 import { hasTrait } from "../expression/footprint.js";
-import type { Bound } from "../expression/node.js";
+import { type Bound, literal } from "../expression/node.js";
 import { Resolver, rowOfNulls, type TypeContext, type TypedInput } from "../expression/resolve.js";
 import { TABLE_FUNCTION } from "../logical/builder.js";
 import { containsVariant, encode } from "../types/exchange-encoding.js";
@@ -18,6 +18,7 @@ import {
   type Frame,
   framesIn,
   inputsOf,
+  type JoinFrame,
   ownFootprint,
   type ScanFrame,
   wholeFootprint,
@@ -136,8 +137,28 @@ export class Printer {
     // A text node was checked when it was built.
     const footprint = ownFootprint(frame);
     const hasText = frame.kind !== "text" && hasTrait(footprint, "text");
+    if (frame.kind === "join" && !hasText && inputs.every(({ sql }) => sql === undefined))
+      return { write, fields: await this.#joinedFields(frame, inputs, resolver) };
     const fields = await this.#context.describeStep(write(...standIns()), resolver.parametersOf(footprint), hasText);
     return { write, fields };
+  }
+
+  /** Binds a join without the columns that it only passes on. A chain of joins would bind each of those in every step. */
+  async #joinedFields(frame: JoinFrame, inputs: readonly TypedInput[], resolver: Resolver): Promise<Field[]> {
+    const passed = frame.values.map((value) => (value.kind === "column" ? resolver.columnType(value) : undefined));
+    const isComputed = (_: unknown, index: number) => passed[index] === undefined;
+    const values = [...frame.values.filter(isComputed), literal("NULL")];
+    const columns = values.map((_, index) => ({ name: `c${index}`, id: `c${index}` }));
+    const footprint = ownFootprint({ ...frame, values });
+    const isRead = ({ name }: Field) => footprint.columns.has(name.toLowerCase());
+    const standIns = () => inputs.map(({ fields }) => rowOfNulls(fields.filter(isRead)));
+    const write = await this.#writer({ ...frame, values, columns }, resolver, standIns);
+    const bound = await this.#context.describeStep(write(...standIns()), resolver.parametersOf(footprint), false);
+    const computed = bound.values();
+    return frame.columns.map(({ id }, index) => ({
+      name: id,
+      type: passed[index] ?? (computed.next().value as Field).type,
+    }));
   }
 
   async #writer(frame: Frame, resolver: Resolver, standIns: () => string[]): Promise<Write> {

@@ -6,6 +6,13 @@ import { containsType, type Field, isFloat } from "../types/sql-type.js";
 import { type Frame, framesIn, inputsOf, ownFootprint, type ScanFrame } from "./node.js";
 
 const COPIES_MAX = 4;
+const REPEATED_COLUMNS_MAX = 20_000;
+
+/** The sources in the text of a frame, and their columns, each counted as often as it is written. */
+interface Copies {
+  sources: number;
+  columns: number;
+}
 
 /** What the query knows of its frames. */
 interface Sources {
@@ -24,22 +31,25 @@ export async function mayVary(root: Frame, sources: Sources): Promise<boolean> {
   return false;
 }
 
-/** Whether the text of a frame has its sources many times over. Each repetition of such a frame would double the query. */
-export function isRepetitive(root: Frame): boolean {
-  const frameToSources = new Map<Frame, number>();
+/**
+ * Whether repeating the text of a frame would cost too much planning. That is so if it has its sources many times over,
+ * because each round of a loop would then double the query, or if its sources together have very many columns.
+ */
+export function isCostlyToRepeat(root: Frame): boolean {
+  const frameToCopies = new Map<Frame, Copies>();
   let distinct = 0;
   for (const frame of framesIn(root)) {
     const inputs = frame.kind === "shared" ? [] : inputsOf(frame);
     if (inputsOf(frame).length === 0) distinct++;
-    frameToSources.set(
-      frame,
-      Math.max(
-        1,
-        inputs.reduce((sum, input) => sum + (frameToSources.get(input) as number), 0),
-      ),
-    );
+    const copies = inputs.length === 0 ? { sources: 1, columns: frame.columns.length } : { sources: 0, columns: 0 };
+    for (const below of inputs.flatMap((input) => frameToCopies.get(input) ?? [])) {
+      copies.sources += below.sources;
+      copies.columns += below.columns;
+    }
+    frameToCopies.set(frame, copies);
   }
-  return (frameToSources.get(root) as number) >= COPIES_MAX * distinct;
+  const { sources, columns } = frameToCopies.get(root) as Copies;
+  return sources >= COPIES_MAX * distinct || columns > REPEATED_COLUMNS_MAX;
 }
 
 /** Whether a node reads or returns floating-point numbers. */

@@ -83,12 +83,13 @@ export class FileSource {
     const current = withWrittenColumns(listing, this.#paths.join("\0"), action.textColumns);
     const [first] = action.isDryRun ? files : [];
     const findings = first && (await this.#format.explain?.(first, current.description, action));
-    const table = this.tableOf(findings === undefined ? current : { ...current, findings }, action, input.scanned);
-    return { ...table, listings: () => [input] };
+    const shown = findings === undefined ? current : { ...current, findings };
+    const read = { format: this.#format, paths: this.#paths, listing: shown, inputs: [input] };
+    return { ...this.tableOf(shown, action, input.scanned), listings: () => [input], read };
   }
 
   /** Returns the table of files that the caller has listed and described. Its scans add their files to `scanned`. */
-  tableOf(listing: Listing, action: Action, scanned = new Set<string>()): Table {
+  tableOf(listing: Listing, action: Action, scanned: { add(path: string): unknown } = new Set()): Table {
     const filesOf = async (request: ScanRequest) => {
       const files = await filesFor(listing, request, action);
       for (const file of files) {

@@ -15,6 +15,7 @@ import type { UserFunction } from "../task/user-functions.js";
 import { decode } from "../types/exchange-encoding.js";
 import type { SqlType, TableColumn } from "../types/sql-type.js";
 import type { ZodColumns } from "../types/zod-columns.js";
+import type { FileRead } from "./united-reads.js";
 
 export interface SessionSettings
   extends Omit<PlannerSettings, "slots" | "slotMemory" | "broadcastShare" | "splitsSkew"> {
@@ -92,6 +93,10 @@ export interface Table {
   readonly definition?: unknown;
   /** Set for files. Returns a table that also has the path of each row's file, and the name of that column. */
   readonly withPaths?: () => Promise<{ readonly table: Table; readonly pathColumn: string }>;
+  /** Set for files that DuckDB reads. See united-reads.ts. */
+  readonly read?: FileRead;
+  /** Set if it only stands for other tables of the query. */
+  readonly isUnited?: boolean;
   /** With `mayEnlargeSplits`, a split of files counts only the bytes of the columns that the request reads. */
   scan(request: ScanRequest, mayEnlargeSplits?: boolean): Promise<TableScan>;
   /** How one task reads all of the table, or else the reason for which a query of it is distributed. */

@@ -21,6 +21,8 @@ interface Known {
   readonly isParameter?: boolean;
   /** Set for constant text: whether it has a zone or is read in UTC. As an instant, it then needs no conversion. */
   readonly hasFixedOffset?: boolean;
+  /** Set for constant text: whether it has a `$` or a backslash, which are special in a replacement. */
+  readonly hasEscapes?: boolean;
   /** The name of the column or the field, if that is all that the operand is. */
   readonly name?: string | undefined;
   readonly hasSubquery?: boolean;
@@ -56,14 +58,16 @@ export function integerOperand(integer: bigint): Operand {
   return new Operand(String(integer), type, { integer, isConstant: true });
 }
 
-const hasFixedOffset = (text: string, timeZone: string) => timeZone === "UTC" || ZONE_AFTER_TIME.test(text);
+function knownOfText(text: string, timeZone: string): Known {
+  return { hasFixedOffset: timeZone === "UTC" || ZONE_AFTER_TIME.test(text), hasEscapes: /[$\\]/.test(text) };
+}
 
 export function parameterOperand({ name, type, value }: QueryParameter, timeZone: string): Operand {
   const sql = `$${name}`;
   const known = { isConstant: true, isParameter: true };
   if (value === null) return new Operand(sql, scalarType("SQLNULL"), { isConstant: true });
   if (typeof value === "string")
-    return new Operand(sql, scalarType("VARCHAR"), { ...known, hasFixedOffset: hasFixedOffset(value, timeZone) });
+    return new Operand(sql, scalarType("VARCHAR"), { ...known, ...knownOfText(value, timeZone) });
   return new Operand(sql, type, { ...known, integer: isInteger(type) ? BigInt(value as number | bigint) : undefined });
 }
 
@@ -74,7 +78,7 @@ export function literalOperand(sql: string, timeZone: string): Operand | undefin
   if (/^(true|false)$/i.test(sql)) return new Operand(sql, scalarType("BOOLEAN"), known);
   if (/^'[^']*(''[^']*)*'$/.test(sql)) {
     const text = sql.slice(1, -1).replaceAll("''", "'");
-    return new Operand(sql, scalarType("VARCHAR"), { ...known, text, hasFixedOffset: hasFixedOffset(text, timeZone) });
+    return new Operand(sql, scalarType("VARCHAR"), { ...known, text, ...knownOfText(text, timeZone) });
   }
   const [, whole, fraction] = /^-?(?=\.?\d)0*(\d*)(?:\.(\d*))?$/.exec(sql) ?? [];
   if (whole === undefined || whole.length + (fraction?.length ?? 0) > MAX_CONSTANT_DIGITS) return undefined;

@@ -39,7 +39,7 @@ function regexpExtract(value: Operand, regex: Operand, group: Sql = "1"): string
 
 /** Java also replaces an empty match that directly follows another match, and RE2 does not. */
 function regexpReplace(value: Operand, regex: Operand, replacement: Operand): string {
-  const by = re2Replacement(replacement.sql);
+  const by = replacement.known.hasEscapes === false ? replacement.sql : re2Replacement(replacement.sql);
   return choose(value, (text) => {
     const replaced = `regexp_replace(${text}, ${regex}, ${by}, 'g')`;
     const replacements = String.raw`strlen(regexp_replace(${text}, ${regex}, '\0.', 'g')) - strlen(${text})`;
