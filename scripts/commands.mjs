@@ -98,6 +98,7 @@ export const COMMANDS = {
       tpch: command("TPC-H or TPC-DS next to DuckDB", "run bench/sql/tpch.ts"),
       "text-scans": command("checked scans of CSV and JSON in SQL", "run bench/sql/text-scans.ts"),
       "ported-job": command("the planning of a long DataFrame job on the driver", "run bench/sql/ported-job.ts"),
+      loops: command("the growth of DataFrames that a loop builds", "run bench/sql/loops.ts"),
       "insert-casts": command(
         "an INSERT whose values are cast, next to one without casts",
         "run bench/sql/insert-casts.ts",
