@@ -15,8 +15,6 @@ const TIMEOUT_MS = 120_000;
 /** Returns the frame after round `n`. `first` is the frame before the loop. */
 type Round = (rows: DataFrame, n: number, first: DataFrame, session: F.SqlSession) => DataFrame;
 
-type AnyColumn = ReturnType<typeof F.col>;
-
 const byId = F.Window.partitionBy("kind").orderBy("id");
 const next = F.col("x").plus(1);
 
@@ -79,7 +77,7 @@ const ROUNDS: Record<string, Round> = {
 };
 
 /** Each of these builds one expression. */
-const NESTINGS: Record<string, [column: string, (inner: AnyColumn, n: number) => AnyColumn]> = {
+const NESTINGS: Record<string, [column: string, (inner: F.Column<never>, n: number) => F.Column<unknown>]> = {
   "nested plus": ["x", (inner, n) => inner.plus(n)],
   "nested when": ["x", (inner, n) => F.when(F.col("id").eq(n), -n).otherwise(inner)],
   "nested concat": ["text", (inner) => F.concat(inner, F.lit("."))],
@@ -96,7 +94,8 @@ function repeat(name: string, count: number, first: DataFrame, session: F.SqlSes
   const round = ROUNDS[name];
   if (round !== undefined) return rounds.reduce((rows, n) => round(rows, n, first, session), first);
   const [column, nest] = NESTINGS[name]!;
-  return first.withColumn(column, rounds.reduce(nest, F.col(column)));
+  const nested = rounds.reduce<F.Column<unknown>>((inner, n) => nest(inner as F.Column<never>, n), F.col(column));
+  return first.withColumn(column, nested);
 }
 
 /** Returns the costs of 30 and of 300 rounds. Three rounds first load the code. */

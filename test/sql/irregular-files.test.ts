@@ -81,3 +81,17 @@ it("names each function in errors as it is exported", () => {
   expect(Object.entries(F).filter(([name, value]) => typeof value === "function" && value.name !== name)).toEqual([]);
   expect(() => Reflect.apply(F.split, undefined, [F.col("a"), ",", 1, 2])).toThrow(/^split takes at most 3/);
 });
+
+it("reads a wide struct, and refuses it if one late field does not fit", async () => {
+  const record = (late: number) => {
+    const fields = Array.from({ length: 40 }, (_, at) => [`k${at}`, at === 37 ? late : at]);
+    return `${JSON.stringify({ v: Object.fromEntries(fields) })}\n`;
+  };
+  const largest = (late: number) =>
+    session.read
+      .json(write(`wide-${late}.json`, record(1).repeat(21_000) + record(late)))
+      .agg({ most: F.max("v.k37") })
+      .first();
+  expect(await largest(2)).toEqual({ most: 2 });
+  expect((await errorOf(largest(1.5))).message).toMatch(/line \d+.*: column "v" has the value/);
+});

@@ -44,12 +44,12 @@ export async function fittingType(
         read.id === "VARCHAR" && canBeMisread(scalar)
           ? isMisread(value, scalar, isInferred || scalar === DOUBLE)
           : undefined;
-      candidates.push({ path, scalar, misfit: anyScalar(text, asText, target, test) ?? "FALSE" });
+      candidates.push({ path, scalar, misfit: anyScalar("text", asText, target, test) ?? "FALSE" });
     }
     return own;
   });
   const items = [...candidates.map(({ misfit }) => `bool_or(${misfit})`), "count(*)"];
-  const result = await connection.run(`SELECT ${items.join(", ")} FROM ${table}`);
+  const result = await connection.run(`SELECT ${items.join(", ")} FROM (SELECT ${text} AS text FROM ${table})`);
   const [misfits = []] = await result.getRows();
   const fitting = candidates.filter((_, index) => misfits[index] !== true);
   return withScalars(type, (_, path) => fitting.find((candidate) => candidate.path === path)?.scalar ?? TEXT);

@@ -3,7 +3,6 @@
 import { quoteString } from "../base/sql-text.js";
 import {
   childType,
-  fieldType,
   integerBits,
   isTimestamp,
   listType,
@@ -12,6 +11,9 @@ import {
   scalarType,
   structType,
 } from "./sql-type.js";
+
+/** Of the fields of one struct. DuckDB takes about 10 ms to plan a test. */
+const OWN_TESTS_MAX = 32;
 
 /** Returns the condition for one scalar, or undefined if the cast cannot change it. */
 type ScalarTest = (value: string, stored: SqlType, type: SqlType) => string | undefined;
@@ -41,14 +43,25 @@ export function anyScalar(
       }),
     );
   if (stored.id !== "STRUCT" || type.id !== "STRUCT") return test(value, stored, type);
-  return anyOf(
-    stored.children.map((child) => {
-      const target = fieldType(type, [child.name]);
-      return (
-        target && anyScalar(`struct_extract(${value}, ${quoteString(child.name)})`, child.type, target, test, depth)
-      );
-    }),
-  );
+  const nameToTarget = new Map(type.children.map((child) => [child.name.toLowerCase(), child.type]));
+  const changed = stored.children.flatMap(({ name, type: from }) => {
+    const to = nameToTarget.get(name.toLowerCase());
+    return to === undefined || to.sql === from.sql ? [] : { name, from, to };
+  });
+  const fieldOf = (struct: string, name: string) => `struct_extract(${struct}, ${quoteString(name)})`;
+  if (changed.length <= OWN_TESTS_MAX)
+    return anyOf(changed.map(({ name, from, to }) => anyScalar(fieldOf(value, name), from, to, test, depth)));
+  // The SQL of a struct may name all its fields, so it is written once, and the fields of one type share a test.
+  const struct = `x${depth}`;
+  const tests = Map.groupBy(changed, ({ from, to }) => `${from.sql} ${to.sql}`)
+    .values()
+    .map((fields) => {
+      const { from, to } = fields[0]!;
+      const list = `[${fields.map(({ name }) => fieldOf(struct, name)).join(", ")}]`;
+      return anyScalar(list, listType(from), listType(to), test, depth + 1);
+    });
+  const any = anyOf([...tests]);
+  return any && `list_transform([${value}], lambda ${struct}: ${any})[1]`;
 }
 
 /** Returns `type` with VARCHAR for the scalars that `isText` selects. It receives each one's place in the type. */
