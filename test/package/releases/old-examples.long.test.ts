@@ -1,6 +1,6 @@
 // Needs Java.
 /**
- * The examples of bd6317e3 print, on this build, what they printed on that one. record-programs.ts has recorded both.
+ * The examples of a8bf69ec print, on this build, what they printed on that one. record-programs.ts has recorded both.
  * docs/internals/releasing.md says what to do if one fails.
  */
 
@@ -14,11 +14,11 @@ import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { restoreFiles } from "../../kit/recorded-files.ts";
 import { NOT_RUN, runExample } from "./run-example.ts";
 
-const RECORDING = new URL("programs-bd6317e3.gz", import.meta.url);
+const RECORDING = new URL("programs-a8bf69ec.gz", import.meta.url);
 
 /** For the examples whose output depends on timing, or is not all promised, these return the part to compare. */
 const STABLE_PART: Readonly<Record<string, (output: string) => unknown>> = {
-  // The flights of each batch vary from run to run, also on bd6317e3. Their sum and the final state do not.
+  // The flights of each batch vary from run to run, also on a8bf69ec. Their sum and the final state do not.
   "kafka-to-postgres": (output) => ({
     numFlights: (output.match(/\d+(?= flights)/g) ?? []).reduce((sum, count) => sum + Number(count), 0),
     end: /\d+ airports, \d+ offsets behind\n$/.exec(output)?.[0],

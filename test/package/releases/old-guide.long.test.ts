@@ -1,6 +1,6 @@
 // Needs Java.
 /**
- * The programs of bd6317e3's guide print, on this build, what their pages stated. record-programs.ts has recorded the
+ * The programs of a8bf69ec's guide print, on this build, what their pages stated. record-programs.ts has recorded the
  * pages. docs/internals/releasing.md says what to do if one fails.
  */
 
@@ -17,7 +17,7 @@ import { INSTALL_TIMEOUT_MS } from "../../kit/install.ts";
 import { restoreFiles } from "../../kit/recorded-files.ts";
 
 const sample = mkdtempSync(join(tmpdir(), "volley-old-guide-"));
-restoreFiles(new URL("programs-bd6317e3.gz", import.meta.url), sample);
+restoreFiles(new URL("programs-a8bf69ec.gz", import.meta.url), sample);
 const pages = globSync("**/*.md", { cwd: sample }).sort();
 const blocks = pages.flatMap((page) => blocksOf(page, upgraded(readFileSync(join(sample, page), "utf8"))));
 const programs = programsOf(blocks);
@@ -36,7 +36,7 @@ vi.mock("../../docs/code-blocks/guide.ts", { spy: true });
 vi.mocked(guideBlocks).mockReturnValue(blocks);
 
 it("finds every program of the recording", () => {
-  expect(programs).toHaveLength(78);
+  expect(programs).toHaveLength(96);
 });
 
 for (const program of programs) {

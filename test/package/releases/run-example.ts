@@ -69,7 +69,7 @@ async function argumentsOf(name: string, directory: string, servers: Server[]): 
 
 function writeScripts(directory: string): string {
   const scripts = join(directory, "scripts");
-  mkdirSync(scripts);
+  mkdirSync(scripts, { recursive: true });
   writeFileSync(join(scripts, "small.js"), "first();\n");
   writeFileSync(join(scripts, "large.js"), "second(third(1), [2, 3].map((x) => x * x));");
   return scripts;

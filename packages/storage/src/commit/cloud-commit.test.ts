@@ -10,6 +10,7 @@ import { CloudListing } from "../listing/cloud-listing.js";
 import { findFiles } from "../listing/list-files.js";
 import { claimPath } from "./cloud-claim.js";
 import { CloudCommit } from "./cloud-commit.js";
+import JOURNALS from "./journals-0.1.0.json" with { type: "json" };
 import { openOutput } from "./open-output.js";
 import { recoverInput } from "./recover-input.js";
 
@@ -215,6 +216,17 @@ it("a planted journal removes nothing outside its target", async () => {
   ]);
   await expect(open(storeOf(objects), "append").begin()).rejects.toMatchObject({ code: "PATH_NOT_ALLOWED" });
   expect(objects.has("s3://bucket/other")).toBe(true);
+});
+
+// Each is the store of an overwrite that 0.1.0 did not finish. Never record them again.
+it.each([
+  ["prepared", "bboo"],
+  ["committed", "aabb"],
+] as const)("settles a journal that 0.1.0 left %s", async (state, rows) => {
+  const objects: Objects = new Map(Object.entries(JOURNALS[state]).map(([path, text]) => [path, Buffer.from(text)]));
+  expect(await save(storeOf(objects), "append", "b")).toBe(true);
+  expect(await read(objects)).toBe(rows);
+  expect([...objects.keys()].filter((path) => path.includes(SAVE_STATE))).toEqual([]);
 });
 
 it("leaves the journal of a newer version alone", async () => {
