@@ -113,6 +113,15 @@ describe.each(["auto", "always"] as const)("with distribute: %s", async (distrib
       const nulls = read("a.csv", "shop\nNA\nb\n").union(read("b.csv", "shop\nNA\nb\n", { nullValue: "NA" }));
       expect((await nulls.collect()).map(({ shop }) => shop)).toEqual(["NA", "b", null, "b"]);
     });
+
+    it("and gives the bad records of each to its own accumulator", async () => {
+      const sinks = [vc.collectionAccumulator(), vc.collectionAccumulator()];
+      const [one, other] = sinks.map((badRecords, n) =>
+        read(`bad${n}.csv`, `day\n${n}\nbad${n}\n`, { schema: { day: "integer" }, badRecords }),
+      );
+      expect(await one.union(other).collect()).toEqual([{ day: 0 }, { day: 1 }]);
+      expect(sinks.map(({ value }) => value)).toMatchObject([[{ text: "bad0" }], [{ text: "bad1" }]]);
+    });
   });
 
   it("joins twelve counts back", async () => {

@@ -19,6 +19,8 @@ export interface FileRead {
 /** Returns a table with the rows of `first` and then those of `second`, or undefined unless they are read in the same way. */
 export function unitedRead({ read: first }: Table, { read: second }: Table, action: Action): Table | undefined {
   if (first === undefined || second === undefined || !isDeepStrictEqual(wayOf(first), wayOf(second))) return undefined;
+  // Two accumulators can be deeply equal.
+  if (badRecordsOf(first) !== badRecordsOf(second)) return undefined;
   // Directories such as `day=1` are only compared within one listing.
   if (first.listing.partitionColumns.length > 0) return undefined;
   const inputs = [...first.inputs, ...second.inputs];
@@ -37,4 +39,8 @@ export function unitedRead({ read: first }: Table, { read: second }: Table, acti
 /** Returns all that decides which rows the bytes of a file become. */
 function wayOf({ listing: { columns, partitionColumns, description } }: FileRead): unknown {
   return [columns, partitionColumns, description.columns, description.layout, description.mayBeLegacy];
+}
+
+function badRecordsOf({ listing: { description } }: FileRead): unknown {
+  return description.layout.format === "parquet" ? undefined : description.layout.badRecords;
 }
