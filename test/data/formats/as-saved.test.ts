@@ -134,6 +134,12 @@ describe("a column that can be read in two ways", () => {
     expect(await sorted.first()).toMatchObject({ id: 2 });
   });
 
+  it("has a most frequent value, which needs no order", async () => {
+    const seats = session.read.csv(save("seat\n2\n10\n10\n12A\n"));
+    expect(await seats.agg(F.mode("seat").alias("usual")).collect()).toEqual([{ usual: "10" }]);
+    await expect(seats.agg(F.mode("seat"), F.max("seat")).collect()).rejects.toThrow('"12A" is not a number');
+  });
+
   it("keeps its format in the checkpoint of a stream", async () => {
     const directory = temporaryDirectory();
     const run = () =>

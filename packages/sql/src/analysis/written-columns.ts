@@ -109,9 +109,11 @@ class UseFinder {
   }
 
   #inspect(parts: unknown, input: Outputs): void {
-    for (const key of findAll(parts, (node): node is { expression: Expression } => "null_order" in node))
-      this.#order(key.expression, input);
-    for (const expression of findAll(parts, (node): node is Expression => "expression_class" in node)) {
+    const expressions = findAll(parts, (node): node is Expression => "expression_class" in node);
+    // The order of `mode` only chooses among equally frequent values, each of which is a right answer.
+    const tieBreakers = expressions.filter(({ qname }) => qname?.path.at(-1) === "mode").flatMap(sortKeysIn);
+    for (const key of sortKeysIn(parts)) if (!tieBreakers.includes(key)) this.#order(key.expression, input);
+    for (const expression of expressions) {
       for (const operand of orderedOperands(expression)) this.#order(operand, input);
       const parsed = this.#columnOf(patternOperand(expression), input);
       if (parsed?.written?.format !== undefined) this.withPattern.add(parsed);
@@ -131,6 +133,10 @@ class UseFinder {
     if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0];
     return expression?.alias?.startsWith(MARK) ? this.#marked[Number(expression.alias.slice(MARK.length))] : undefined;
   }
+}
+
+function sortKeysIn(parts: unknown): { expression: Expression }[] {
+  return findAll(parts, (node): node is { expression: Expression } => "null_order" in node);
 }
 
 /** Returns the operands whose order decides the result: both in `a < b`, and the second in `arg_max(a, b)`. */
