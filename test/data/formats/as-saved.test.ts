@@ -134,6 +134,14 @@ describe("a column that can be read in two ways", () => {
     expect(await sorted.first()).toMatchObject({ id: 2 });
   });
 
+  it("can be described and pivoted, like a column of converted dates", async () => {
+    const seats = session.read.csv(save("seat,day\n2,31/01/2024\n10,31/01/2024\n12A,01/02/2024\n"));
+    expect(await seats.describe().count()).toBe(5);
+    expect(await seats.summary().count()).toBe(8);
+    expect(await seats.groupBy().pivot("seat").count().collect()).toEqual([{ 2: 1, 10: 1, "12A": 1 }]);
+    expect(await seats.groupBy().pivot("day").count().collect()).toEqual([{ "2024-01-31": 2, "2024-02-01": 1 }]);
+  });
+
   it("has a most frequent value, which needs no order", async () => {
     const seats = session.read.csv(save("seat\n2\n10\n10\n12A\n"));
     expect(await seats.agg(F.mode("seat").alias("usual")).collect()).toEqual([{ usual: "10" }]);

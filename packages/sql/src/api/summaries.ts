@@ -28,6 +28,9 @@ export interface Pivot {
 const MAX_PIVOT_VALUES = 1000;
 const EMPTY = `${GENERATED_PREFIX}empty_`;
 
+/** Hides a column from analysis/written-columns.ts, where its order or its text only serves a display. */
+const unchecked = (column: string) => `CASE WHEN TRUE THEN ${column} END`;
+
 /** Runs a query for the distinct values of a column, and returns them in ascending order. */
 export async function findPivot(source: QueryNode, column: string, { action }: QueryBuilder): Promise<Pivot> {
   const node: QueryNode = {
@@ -36,7 +39,7 @@ export async function findPivot(source: QueryNode, column: string, { action }: Q
     async build(builder) {
       const input = await builder.resolve(source);
       const values = project(input, [{ name: "v", value: scopeOf(input).find(column, undefined) }]);
-      const sql = `SELECT ${displayedText("v")} AS text FROM (SELECT DISTINCT v FROM pivoted) ORDER BY v NULLS FIRST LIMIT ${MAX_PIVOT_VALUES + 1}`;
+      const sql = `SELECT ${displayedText("v")} AS text FROM (SELECT DISTINCT ${unchecked("v")} AS v FROM pivoted) ORDER BY v NULLS FIRST LIMIT ${MAX_PIVOT_VALUES + 1}`;
       return builder.text([{ name: "pivoted", frame: values }], sql);
     },
   };
@@ -173,7 +176,7 @@ export async function describeColumns(
 }
 
 function statisticOf(value: string, type: SqlType, statistic: string): string {
-  if (/^(count|min|max)$/.test(statistic)) return `${statistic}(${value})`;
+  if (/^(count|min|max)$/.test(statistic)) return `${statistic}(${unchecked(value)})`;
   if (statistic.endsWith("distinct")) return `count(DISTINCT ${value})`;
   // As in Spark, text counts where it is a number.
   const isText = type.id === "VARCHAR";

@@ -11,8 +11,6 @@ import { bindParameters } from "../types/parameters.js";
 import { isNumeric, type TableColumn } from "../types/sql-type.js";
 import type { QueryBuilder, QueryNode } from "./query-builder.js";
 
-/** These steps turn every column into text, or order it, only to display it. */
-const DISPLAYS = /^(show|describe|summary)$/;
 /** If a query does not bind, at most this many columns are tried as text one by one. */
 const SINGLE_TRIALS_MAX = 8;
 
@@ -36,7 +34,8 @@ export async function bindWrittenColumns<T>(
   const { textColumns } = builder.action;
   const attempt = async (): Promise<Bound<T>> => {
     const value = await bind(builder);
-    const isDisplay = DISPLAYS.test(node.site.operator) && typeof node.origin === "object";
+    // `show` turns every column into text, but only to display it.
+    const isDisplay = node.site.operator === "show" && typeof node.origin === "object";
     const isMarked = markedColumns(builder).length > 0;
     return {
       value,
