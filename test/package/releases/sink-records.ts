@@ -7,22 +7,19 @@ import { join } from "node:path";
 import type { VolleyContext } from "volley";
 import { postgresSink } from "volley/postgres";
 import { fileSink, iterableSource, memorySink, readStream, type Sink } from "volley/streaming";
-import { z } from "zod";
 
 export interface Run {
   readonly vc: VolleyContext;
   readonly directory: string;
   readonly numbers: readonly number[];
-  /** The recording uses it to fail before the checkpoint knows of the batch. */
-  readonly wrap?: <T>(sink: Sink<T>) => Sink<T>;
 }
 
-export const TABLES = "CREATE TABLE small (n int CHECK (n < 10)); CREATE TABLE largest (n int PRIMARY KEY)";
+/** The rows of the Delta table `documents`, whose column `value` was declared as `z.json()` and so has the mark `volley.json`. */
 export const DOCUMENTS = [{ a: 1 }, "12", 12].map((value, id) => ({ id, value }));
 
-const optionsOf = <T>({ directory, wrap }: Run, name: string, sink: Sink<T>) =>
+const optionsOf = <T>({ directory }: Run, name: string, sink: Sink<T>) =>
   ({
-    sink: wrap?.(sink) ?? sink,
+    sink,
     checkpointLocation: join(directory, `${name}-state`),
     trigger: { availableNow: true },
   }) as const;
@@ -53,10 +50,4 @@ export async function keepLargest(run: Run, url: string): Promise<void> {
   const sink = postgresSink<{ n: number }>({ url, table: "largest", key: "n" });
   const query = await largest.writeStream({ ...optionsOf(run, "largest", sink), outputMode: "complete" });
   await query.awaitTermination();
-}
-
-/** Its column `value` has the mark `volley.json`. */
-export function saveDocuments(vc: VolleyContext, directory: string) {
-  const schema = z.object({ id: z.number(), value: z.json() });
-  return vc.parallelize(DOCUMENTS, 1).saveAsDeltaTable(join(directory, "documents"), { schema });
 }
