@@ -23,12 +23,14 @@ const blocks = pages.flatMap((page) => blocksOf(page, upgraded(readFileSync(join
 const programs = programsOf(blocks);
 rmSync(sample, { recursive: true });
 
-/** Applies the step of CHANGELOG.md for a program that prints the result of a Delta save: it takes `.version`. */
+/**
+ * Applies two steps of CHANGELOG.md. A program that prints the result of a Delta save takes `.version`. One that catches the error
+ * for a CSV column with two readings expects its new code.
+ */
 function upgraded(page: string): string {
-  return page.replace(
-    /(await .*\.saveAsDeltaTable\(.*\))(?=\);\s*\/\/ (?:1 )?\{ version)/g,
-    "{ version: ($1).version }",
-  );
+  return page
+    .replace(/(await .*\.saveAsDeltaTable\(.*\))(?=\);\s*\/\/ (?:1 )?\{ version)/g, "{ version: ($1).version }")
+    .replace(/(read\.csv\("days\.csv"\)\.orderBy.*\/\/ )SQL_ANALYSIS/, "$1INVALID_DATA");
 }
 
 // Setups also run the SQL and the commands of a program's page, which must be the old page.
