@@ -141,7 +141,9 @@ describe("machine learning", () => {
       shared.vc.parallelize([1, 2, 4], 1).map((x) => ({ features: new Float64Array(size).fill(x) }));
     expect((await ml.correlation(vectors(4096), "features"))[4095][0]).toBeCloseTo(1);
     await expect(ml.correlation(vectors(4097), "features")).rejects.toThrow("at most 4096 features");
-    await expect(ml.pca({ k: 1 }).fit(vectors(4097))).rejects.toThrow("at most 4096 features");
+    await expect(ml.pca({ k: 1, inputCol: "features", outputCol: "reduced" }).fit(vectors(4097))).rejects.toThrow(
+      "at most 4096 features",
+    );
   });
 });
 
