@@ -92,12 +92,14 @@ export class ShippedCode {
   /** Returns the module to send. It never contains a path that only the executor has chosen. */
   #granted(from: string, specifier: string): ModuleReference | undefined {
     if (this.#named.has(keyOf(from, specifier))) return { from, specifier };
-    // Volley's own code loads its optional peers.
+    // Volley's own code loads its optional peers, and `requireFromPeer` loads a part of one from that peer's manifest.
     const dist = join(distDirectory(), sep);
-    const manifest = from.startsWith(dist) ? readManifest(dirname(dist)) : undefined;
+    const manifest = readManifest(dirname(dist));
     const own = { ...(manifest?.["dependencies"] as object), ...(manifest?.["peerDependencies"] as object) };
-    const name = packageNameOf(specifier);
-    return Object.hasOwn(own, name) ? { from: join(dist, "index.js"), specifier: name } : undefined;
+    const name = Object.keys(own).find((peer) =>
+      from.startsWith(dist) ? peer === packageNameOf(specifier) : from.endsWith(join(sep, peer, "package.json")),
+    );
+    return name === undefined ? undefined : { from: join(dist, "index.js"), specifier: name };
   }
 
   readonly #contentsOf = (directory: string): PackageContents => {
