@@ -51,7 +51,7 @@ afterAll(async () => {
 it.each(["light", "dark"] as const)("renders in %s mode without requests to other hosts", async (colorScheme) => {
   const { page, problems, requests } = await openPage(browser, home);
   await page.emulateMedia({ colorScheme });
-  for (const path of ["index", "recipes/daily-table", "guide/methods", "guide/web-ui", "api/volley/classes/RDD"]) {
+  for (const path of ["index", "recipes/daily-table", "reference/methods", "guide/web-ui", "api/volley/classes/RDD"]) {
     await page.goto(`${home}${path}.html`, { waitUntil: "networkidle" });
     expect(await page.evaluate("document.documentElement.classList.contains('dark')")).toBe(colorScheme === "dark");
     const screenshots = process.env["UI_SCREENSHOTS"];
@@ -67,7 +67,7 @@ it("finds a method by searching, and links to the API reference", async () => {
   await page.getByRole("button", { name: "Search" }).click();
   await page.locator("#localsearch-input").fill("aggregateByKey");
   await page.locator("a.result", { hasText: "rdd.aggregateByKey" }).click();
-  await page.waitForURL(`${home}guide/methods.html#rdd-aggregatebykey`);
+  await page.waitForURL(`${home}reference/methods.html#rdd-aggregatebykey`);
   await page.locator("#rdd-aggregatebykey").click();
   await page.waitForURL(`${home}api/volley/classes/RDD.html#aggregatebykey`);
   await page.locator(".vp-doc #aggregatebykey").waitFor();

@@ -133,7 +133,7 @@ await vc.stop();
       ["objects", "OUTPUT_FAILED named", []],
       ["checkpoint", "OUTPUT_FAILED named", []],
       ["lineage is there", false, 45],
-      ["small", "done", 1_000],
+      ["small", { rows: 1_000, files: 2, bytes: 204_890 }, 1_000],
     ]);
   }, 120_000);
 

@@ -279,10 +279,12 @@ describe("an executor that registers with a driver over TLS", () => {
     const config = { ...id, ...location, ...size, driverUrl: url, ...(tls === undefined ? {} : { tls }) };
     child.send({ type: "config", config });
     const before = registered;
-    const poll = setInterval(
-      () => registered > before && child.connected && child.send({ type: "stop", reason: "" }),
-      50,
-    );
+    const poll = setInterval(() => {
+      if (registered === before) return;
+      // A second message could meet a closed pipe.
+      clearInterval(poll);
+      child.send({ type: "stop", reason: "" });
+    }, 50);
     await once(child, "exit");
     clearInterval(poll);
     rmSync(applicationDir, { recursive: true, force: true });
