@@ -15,6 +15,7 @@ const SLOW_UNITS = UNITS.map((pattern) => pattern.replace(".test.ts", ".slow.tes
 /** These tests use internal modules together with a context, so `volley` must resolve to the same sources. */
 const INTERNAL = [
   "test/functions/{closures,corpus,golden,stage-compiler}/**/*.test.ts",
+  "test/data/formats/kernel/*.test.ts",
   "test/rdd/fuzz/**/*.test.ts",
   "test/runtime/{network,sim}/**/*.test.ts",
   "test/sql/drawn-sizes.long.test.ts",

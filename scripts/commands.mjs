@@ -151,6 +151,11 @@ export const COMMANDS = {
       2000,
       2,
     ),
+    kernel: generated(
+      "Compares the SIMD kernel with `JSON.parse` and zod on ten million valid and damaged lines, and with csv-parse on as many.",
+      "vitest run test/data/formats/kernel",
+      2500,
+    ),
     corpus: generated(
       "Passes about a thousand functions from `node_modules` to operators and compares with arrays. Directories after `--` replace `node_modules`.",
       "run-source test/functions/corpus/run.ts",

@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { ensureKernel } from "./compile-kernel.mjs";
 import { isStale, recordBuild } from "./stamp.mjs";
 import { NODE_MIN, ROOT, readJson } from "./workspace.mjs";
 
@@ -15,7 +16,7 @@ export async function ensureReady({ build = true } = {}) {
   checkNode();
   ensureInstalled();
   linkWorkspaces();
-  if (build) await ensureBundled();
+  await (build ? ensureBundled() : ensureKernel());
 }
 
 function checkNode() {
@@ -67,6 +68,7 @@ function linkWorkspaces() {
 }
 
 export async function ensureBundled() {
+  await ensureKernel();
   if (!isStale()) return;
   const { bundle } = await import("./bundle.mjs");
   const start = performance.now();

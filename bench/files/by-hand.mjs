@@ -2,9 +2,9 @@
 import { mkdirSync, readdirSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { availableParallelism } from "node:os";
-import * as steps from "./parts.mjs";
 
 const [side, job, input, airports, output] = process.argv.slice(2);
+const steps = await import("./parts.mjs");
 const threads = side === "loop" ? 1 : availableParallelism();
 
 /** A part is a compressed file, or an equal share of a plain one for each thread. */

@@ -302,7 +302,7 @@ it("jsonFile never rounds a long decimal silently", async () => {
       .flatMap(({ v }) => v)
       .collect();
   expect((await errorOf(vc.jsonFile(path).collect())).message).toMatch(
-    /decimals.json, byte 28: field "v.0".*z.coerce.string/,
+    /decimals.json, line 2: field "v.0".*z.coerce.string/,
   );
   expect(await read(z.coerce.string())).toEqual(["0.10000000000000001", LONG]);
   expect(await read(z.number())).toEqual([0.1, Number(LONG)]);

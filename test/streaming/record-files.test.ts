@@ -102,7 +102,7 @@ it("a bad record fails the query, or is collected once", async () => {
   const options = { format: "json", schema: z.object({ id: z.number() }) } as const;
   await expect(run(readStream(context(), fileSource(input, options)), memorySink())).rejects.toMatchObject({
     code: "INVALID_DATA",
-    message: expect.stringContaining('a.json, byte 9: field "id" has the value "x"'),
+    message: expect.stringContaining('a.json, line 2: field "id" has the value "x"'),
   });
   const [output, badRecords] = [newDirectory(), context().collectionAccumulator<BadRecord>()];
   await run(

@@ -12,13 +12,13 @@ export {
 } from "./from-zod.js";
 export type { InferenceOptions } from "./infer.js";
 export { TypeInference } from "./infer.js";
-export { toJsonText } from "./json-values.js";
+export { toJsonText, toJsonTexts } from "./json-values.js";
 export { withTimeZone } from "./local-times.js";
 export { parseJson } from "./parse-json.js";
 export { type RoundedTarget, roundedColumnProblem, savedTimeReporter, withReportedTimes } from "./rounded-columns.js";
 export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
 export type { FieldChecks } from "./simple-checks.js";
-export { simpleChecks } from "./simple-checks.js";
+export { type NestedChecks, nestedChecks, simpleChecks } from "./simple-checks.js";
 export type { Destination } from "./storable.js";
 export { requireStorable } from "./storable.js";
 export { storedRow, withJsonResults } from "./stored-row.js";

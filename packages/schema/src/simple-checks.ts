@@ -13,6 +13,12 @@ export interface FieldChecks {
   readonly values?: readonly string[] | readonly number[];
 }
 
+/** The checks of a value that may be an object or a list. For a list, `lengths` apply to its number of items. @internal */
+export interface NestedChecks extends FieldChecks {
+  readonly fields?: ReadonlyMap<string, NestedChecks>;
+  readonly item?: NestedChecks;
+}
+
 interface Bound {
   readonly operator: "<" | "<=" | ">" | ">=";
   readonly limit: number | bigint;
@@ -25,36 +31,46 @@ const SCALARS = new Set(["string", "number", "bigint", "boolean", "date"]);
  * possibly nullable or optional, with no other checks than integer formats, ranges and lengths. Such a schema runs no
  * code of the user on a valid row, and does not change its values.
  */
-export function simpleChecks({ _zod: { def } }: ZodSchema): Map<string, FieldChecks> | undefined {
-  if (def.type !== "object" || def.checks?.length || def.catchall) return undefined;
-  const fields = new Map<string, FieldChecks>();
-  for (const [name, field] of Object.entries(def.shape)) {
-    const checks = checksOf(field);
-    if (checks === undefined) return undefined;
-    fields.set(name, checks);
-  }
-  return fields;
+export function simpleChecks(schema: ZodSchema): ReadonlyMap<string, FieldChecks> | undefined {
+  const fields = nestedChecks(schema)?.fields;
+  return fields?.values().every((field) => (field.fields ?? field.item) === undefined) ? fields : undefined;
 }
 
-function checksOf(schema: ZodSchema): FieldChecks | undefined {
+/** Like `simpleChecks`, but the fields may also be such objects, and lists of any of these. @internal */
+export function nestedChecks(schema: ZodSchema): NestedChecks | undefined {
+  return schema._zod.def.type === "object" ? checksOf(schema, []) : undefined;
+}
+
+function checksOf(schema: ZodSchema, ancestors: readonly ZodSchema[]): NestedChecks | undefined {
   const { def } = schema._zod;
-  if (declaredDecimal(schema) !== undefined || def.coerce === true) return undefined;
-  if (SCALARS.has(def.type)) return scalarChecks(schema);
+  if (declaredDecimal(schema) !== undefined || def.coerce === true || ancestors.includes(schema)) return undefined;
+  const checksOfPart = (part: ZodSchema) => checksOf(part, [...ancestors, schema]);
+  if (SCALARS.has(def.type)) return ownChecks(schema);
+  if (def.type === "array") {
+    const own = ownChecks(schema);
+    const item = checksOfPart(def.element);
+    return own && item && { ...own, item };
+  }
   if (def.checks?.length) return undefined;
-  if (def.type === "nullable" || def.type === "optional") return checksOf(def.innerType);
+  if (def.type === "nullable" || def.type === "optional") return checksOfPart(def.innerType);
+  if (def.type === "object" && !def.catchall) {
+    const fields = Object.entries(def.shape).map(([name, field]) => [name, checksOfPart(field)] as const);
+    const isSimple = fields.every((field): field is [string, NestedChecks] => field[1] !== undefined);
+    return isSimple ? { bounds: [], lengths: [], fields: new Map(fields) } : undefined;
+  }
   if (def.type !== "enum" && def.type !== "literal") return undefined;
   const values = [...(schema._zod.values ?? [])];
   const isUniform = values.every(isUnicode) || values.every(Number.isFinite);
   return isUniform && values.length > 0 ? { bounds: [], lengths: [], values: values as string[] } : undefined;
 }
 
-function scalarChecks({ _zod: { def } }: ZodSchema): FieldChecks | undefined {
+function ownChecks({ _zod: { def } }: ZodSchema): FieldChecks | undefined {
   const bounds: Bound[] = [];
   const lengths: Bound[] = [];
   // A format such as `z.int()` is both a schema and a check.
   const own = def.check === undefined && def.format === undefined ? [] : [def];
   for (const check of [...own, ...(def.checks ?? []).map(({ _zod }) => _zod.def)]) {
-    const isOfLength = def.type === "string" && LENGTH_OPERATORS.has(check.check);
+    const isOfLength = (def.type === "string" || def.type === "array") && LENGTH_OPERATORS.has(check.check);
     const found = isOfLength ? lengthBounds(check) : valueBounds(def.type, check);
     if (found === undefined) return undefined;
     (isOfLength ? lengths : bounds).push(...found);

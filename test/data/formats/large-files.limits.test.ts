@@ -52,6 +52,6 @@ it("an unclosed quote fails before the rest of the file is in memory", async () 
   const error = await failureOf(vc.csvFile(path).count());
   expect([error.code, error.message]).toEqual([
     "INVALID_DATA",
-    expect.stringContaining("byte 2: the record is longer"),
+    expect.stringContaining("line 2: the record is longer"),
   ]);
 }, 300_000);

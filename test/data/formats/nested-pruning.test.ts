@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { describe, expect, it } from "vitest";
 import type { RDD } from "volley";
+import { z } from "zod";
 import { startFixture } from "./kit.ts";
 
 const { vc, newPath } = await startFixture({ master: "local[1]" });
@@ -27,6 +28,23 @@ await duckdb.run(`copy (select i::int as id,
 duckdb.closeSync();
 const delta = newPath();
 await vc.parquetFile(parquet).saveAsDeltaTable(delta);
+const json = newPath();
+await vc
+  .parquetFile<Row>(parquet)
+  .map(({ stock: _, ...row }) => row)
+  .saveAsJsonFile(json);
+const schema = z.object({
+  id: z.int(),
+  user: z
+    .object({
+      name: z.string(),
+      address: z.object({ city: z.string().nullable(), zip: z.int() }).nullable(),
+      length: z.int(),
+    })
+    .nullable(),
+  items: z.array(z.object({ sku: z.string(), price: z.number(), tags: z.array(z.string()) }).nullable()).nullish(),
+  grid: z.array(z.array(z.object({ x: z.int(), y: z.int() }))),
+});
 const cached = vc
   .parquetFile<Row>(parquet)
   .map(({ stock: _, ...row }) => row as Row)
@@ -51,6 +69,9 @@ describe.each<[string, () => RDD<Row>]>([
   ["Parquet", () => vc.parquetFile(parquet)],
   ["Delta", () => vc.deltaTable(delta)],
   ["a cache", () => cached],
+  ["JSON", () => vc.jsonFile(json)],
+  ["JSON with a schema", () => vc.jsonFile(json, { schema, pathColumn: "path" })],
+  ["JSON with a refinement", () => vc.jsonFile(json, { schema: schema.refine(({ id }) => id >= 0) })],
 ])("%s", (_, read) => {
   it.each(READS)("%s", async (f) => {
     expect(await read().map(f).collect()).toEqual((await read().collect()).map(f));
@@ -78,5 +99,37 @@ describe("flat JSON without a schema", () => {
       expect((await rows.collect()).map(Object.entries)).toEqual(expected.map(Object.entries));
       expect(await rows.map((row) => row.id).collect()).toEqual(expected.map((row) => row.id));
     }
+  });
+});
+
+describe.each(["broadcastJoin", "broadcastLeftOuterJoin"])("the large side of %s", (method) => {
+  const names = vc.range(0, 3000, 2).map((id) => [id, { name: `n${id}` }]);
+  const joined = () =>
+    vc
+      .jsonFile<Row>(json)
+      .keyBy((row) => row.id)
+      [method](names);
+
+  it("is read only as far as the job needs it, also through a second join", async () => {
+    const cities = joined()
+      [method](names)
+      .map(([, [[row], other]]) => [row.user?.address?.city, other?.name]);
+    const plan = await cities.explain();
+    expect(plan).toContain('"address":{"fields":{"city":"all"}}');
+    expect(plan).not.toContain('"grid"');
+    const expected = (await joined().collect()).map(([, [row, other]]) => [row.user?.address?.city, other?.name]);
+    expect(await cities.collect()).toEqual(expected);
+  });
+
+  it("is whole for a cache, and for another reader of the same join", async () => {
+    const rows = joined();
+    const ids = rows.map(([, [row]]) => row.id);
+    const both = await ids.zip(rows.map(([, [row]]) => row.grid.length)).collect();
+    expect(both.every(([id, length]) => length === id % 3)).toBe(true);
+    await rows
+      .cache()
+      .map(([, [row]]) => row.id)
+      .sum();
+    expect(Object.keys((await rows.first())[1][0])).toEqual(["id", "user", "items", "grid"]);
   });
 });

@@ -169,11 +169,11 @@ describe("input that could be misread", () => {
 describe("bad records", () => {
   const csv = 'name,age\né,1\nBob,old\nshort\n"Eve"x,3\nZoe,4\n';
 
-  it("fail the job once, with the file, the offset, the field and the value", async () => {
+  it("fail the job once, with the file, the line, the field and the value", async () => {
     const path = put("people.csv", csv);
     const error = await failureOf(vc.csvFile(path, { schema: Person, minPartitions: 1 }).count());
     expect(error.code).toBe("INVALID_DATA");
-    expect(error.message).toContain(`${path}, byte 14: field "age" has the value "old": expected a number`);
+    expect(error.message).toContain(`${path}, line 3: field "age" has the value "old": expected a number`);
     expect(error.details).toMatchObject({ path, attempt: 0 });
   });
 
@@ -212,7 +212,7 @@ describe("faults that are never skipped", () => {
     const path = put("unclosed.csv", `a,b\n1,2\n3,"x\n${"5,6\n".repeat(20)}`);
     for (const options of [{ minPartitions: 5 }, { multiLine: false }]) {
       const error = await failureOf(vc.csvFile(path, { ...skip, ...options }).count());
-      expect([error.code, error.message]).toEqual(["INVALID_DATA", expect.stringMatching(/byte 8: .*unclosed quote/)]);
+      expect([error.code, error.message]).toEqual(["INVALID_DATA", expect.stringMatching(/line 3: .*unclosed quote/)]);
     }
   });
 

@@ -131,7 +131,7 @@ describe("a running application", () => {
         .map(({ price }) => BigInt(price!))
         .collect(),
     ).rejects.toThrow();
-    expect(await errorWith("prices.csv").textContent()).toMatch(/input file: .*prices\.csv, byte 13\n/);
+    expect(await errorWith("prices.csv").textContent()).toMatch(/input file: .*prices\.csv, line 3\n/);
   });
 
   it("lists a stream that cannot start, and none that was stopped", async () => {

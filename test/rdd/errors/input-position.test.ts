@@ -30,13 +30,13 @@ function check({ price }: Order): number {
   return price;
 }
 
-/** Returns the line that begins at a position such as `byte 12`. */
+/** Returns the text at a position such as `line 12`. */
 function lineAt({ inputFile = "", inputPosition = "" }: VolleyError["details"]): string | undefined {
-  const [, offset] = /^byte (\d+)$/.exec(inputPosition) ?? [];
-  return offset && readFileSync(inputFile).subarray(Number(offset)).toString().split("\n")[0];
+  const [, number] = /^line (\d+)$/.exec(inputPosition) ?? [];
+  return number && readFileSync(inputFile, "utf8").split("\n")[Number(number) - 1];
 }
 
-it.each([options, {}])("names the first byte of a record of CSV or JSON", async (given) => {
+it.each([options, {}])("names the line of a record of CSV or JSON", async (given) => {
   const [csv, json] = [join(temporaryDirectory(), "csv"), join(temporaryDirectory(), "json")];
   await Promise.all([orders(5_000).saveAsCsvFile(csv), orders(5_000).saveAsJsonFile(json)]);
   const failIn = (rows: RDD<unknown>) =>

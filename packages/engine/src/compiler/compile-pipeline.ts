@@ -182,7 +182,8 @@ class PipelineCompiler {
       case "chunk":
         return end.sink === undefined ? yieldRows(e) : yieldNothing(e, end.sink.operator.emit(e));
       case "pairs":
-        return yieldPairBatches(e);
+        if (end.use !== undefined) this.#fired.add("shufflePruning");
+        return yieldPairBatches(e, end.use);
       case "fill":
         return writeBlock(e);
       case "sink":

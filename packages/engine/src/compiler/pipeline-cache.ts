@@ -35,7 +35,7 @@ export function compileCached(request: PipelineRequest, options: CompilerOptions
   const ownerKeys = owners.map((owner) =>
     owner === head.node && head.kind !== "operator" ? "" : keyOfOwner(owner, options),
   );
-  const use = end.kind === "write" ? JSON.stringify(end.use) : undefined;
+  const use = "use" in end ? JSON.stringify(end.use) : undefined;
   const key = [head.kind, end.kind, use, isAsync, offersRows, [...options.optimizations], ...ownerKeys].join("\n");
   const entry = cache.getOrCreate(key, () => detach(compilePipeline(request, options), owners));
   return entry(owners);

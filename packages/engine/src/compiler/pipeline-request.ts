@@ -22,8 +22,8 @@ export type PipelineEnd =
   | { readonly kind: "rows" }
   /** Yields the outputs of offered rows. With a sink, it runs the steps of that, and yields undefined for each row. */
   | { readonly kind: "chunk"; readonly sink: Sink | undefined }
-  /** Yields batches of pairs to `consumer`. */
-  | { readonly kind: "pairs"; readonly consumer: RddNode }
+  /** Yields batches of pairs to `consumer`. With `use`, it may leave out their other parts. */
+  | { readonly kind: "pairs"; readonly consumer: RddNode; readonly use?: Use | undefined }
   /** Writes the block that becomes the cached partition of `node`. */
   | { readonly kind: "fill"; readonly node: RddNode }
   /** Writes the map output of the shuffle `node`. With `use`, it leaves out the other parts of the rows. */

@@ -61,7 +61,7 @@ export function pipelinePath(demand: Demand, lineage: StageLineage, findChain: C
 
 export function endKey(end: Demand["end"]): string {
   if (end === "root") return end;
-  if (end.kind === "pairs") return `pairs for ${end.consumer.id}`;
+  if (end.kind === "pairs") return `pairs for ${end.consumer.id} ${JSON.stringify(end.use)}`;
   return end.kind;
 }
 

@@ -1,7 +1,9 @@
 /** Compiles the pipelines of one stage, and collects what executors need to run them. */
 
+import type { Use } from "../analysis/uses.js";
 import { type CompiledPipeline, runOfPipeline } from "../compiler/compile-pipeline.js";
 import type { BindingRef, InputRef } from "../compiler/emit/function-builder.js";
+import { usesOfPairInputs } from "../compiler/input-use.js";
 import type { Owner } from "../compiler/ir/pipeline.js";
 import { compileCached } from "../compiler/pipeline-cache.js";
 import type { CompilerOptions, PipelineHead, PipelineRequest } from "../compiler/pipeline-request.js";
@@ -48,6 +50,8 @@ export interface PlannedPipeline {
   /** Its place in `StageProgram.pipelines`. */
   readonly index: number;
   readonly inputs: readonly InputRef[];
+  /** What it needs of the pairs of each input of its head. Undefined stands for all. */
+  readonly pairUses: readonly (Use | undefined)[];
 }
 
 type ScopeOf = (owner: Owner) => BindingScope;
@@ -102,7 +106,7 @@ export class StageProgramBuilder {
     const stealing = inputs && { stealing: { pipeline: index + 1, inputs, ...checks } };
     this.#add(compiled, scopeOf, { ...this.#classesOf(demand), ...stealing });
     if (run !== undefined && stealing !== undefined) this.#add(compileCached(chunkOf(run, head), options), scopeOf);
-    return { index, inputs: compiled.inputs };
+    return { index, inputs: compiled.inputs, pairUses: usesOfPairInputs(loop, options) };
   }
 
   /** Adds the parts of a chain, and then the pipeline that runs them. */
@@ -135,7 +139,7 @@ export class StageProgramBuilder {
         ...(inputs && { stealing: { pipeline: index, inputs, ...checks } }),
       },
     });
-    return { index, inputs: [] };
+    return { index, inputs: [], pairUses: [] };
   }
 
   /** A pipeline that encodes its rows names their classes. Any other must create its rows from the classes of its consumer. */

@@ -58,8 +58,8 @@ export class TaskInputs {
     const { rowChain, partition, scope } = demand;
     if (rowChain === undefined) {
       const path = this.#stage.pathOf(demand);
-      const { index, inputs } = this.#stage.loopOf(path, demand);
-      return { pipeline: index, inputs: inputs.map((ref) => this.#inputOfLoop(ref, path, demand)) };
+      const { index, inputs, pairUses } = this.#stage.loopOf(path, demand);
+      return { pipeline: index, inputs: inputs.map((ref) => this.#inputOfLoop(ref, path, demand, pairUses)) };
     }
     const { index } = this.#stage.chainOf(rowChain, demand);
     const { input: node, steps } = rowChain;
@@ -68,7 +68,12 @@ export class TaskInputs {
     return { pipeline: index, inputs: [this.#pipeline({ node, partition, scope, end: ROWS, reader, keeping })] };
   }
 
-  #inputOfLoop({ node, what }: InputRef, path: PipelinePath, demand: Demand): number {
+  #inputOfLoop(
+    { node, what }: InputRef,
+    path: PipelinePath,
+    demand: Demand,
+    pairUses: PlannedPipeline["pairUses"],
+  ): number {
     const position = path.positions.get(node);
     assert(position !== undefined, "every input belongs to a node on the path");
     // The functions of the loop see their input, even if its end only encodes their outputs.
@@ -86,18 +91,22 @@ export class TaskInputs {
           return this.#pipeline({ ...rows, rowChain: { ...path.rowChain, isLast: onlyEndsChain(path, demand) } });
         if (path.keeping !== undefined) return this.#keptRows(path.keeping, rows);
         if (path.head.kind === "continued" && path.head.node === node) return this.#pipeline(rows);
-        return this.#parents(rows, what);
+        return this.#parents(rows, what, pairUses);
     }
   }
 
   /** Returns the partitions that an operator reads as one of its inputs, such as those that `coalesce` merges. */
-  #parents({ node, partition, scope, reader }: Demand, what: InputRef["what"] & { readonly kind: "input" }): number {
+  #parents(
+    { node, partition, scope, reader }: Demand,
+    what: InputRef["what"] & { readonly kind: "input" },
+    pairUses: PlannedPipeline["pairUses"],
+  ): number {
     const operator = operatorOf(node) as PartitionOperator<unknown>;
     const all = operator.inputs?.(node, partition, this.#lineage.metadata) ?? [[{ input: 0, partition }]];
     const parents = all[what.input];
     assert(parents !== undefined, `input ${what.input} of ${node.kind}`);
-    const end: Demand["end"] = what.pairs === true ? { kind: "pairs", consumer: node } : ROWS;
     const items = parents.map(({ input, partition }) => {
+      const end: Demand["end"] = what.pairs === true ? { kind: "pairs", consumer: node, use: pairUses[input] } : ROWS;
       const parent: Demand = { node: node.inputs[input]!, partition, scope, end, reader: readerOf(node, reader) };
       const path = what.blocks === true ? this.#stage.pathOf(parent) : undefined;
       // An operator that takes blocks reads a cached parent as it is, without a pipeline in between.

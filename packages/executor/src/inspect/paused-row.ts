@@ -6,7 +6,7 @@
 
 import type { Debugger, Runtime } from "node:inspector";
 import { hideCredentials } from "@volley/engine/lib/text/credentials.js";
-import { type InputPosition, positionDetails } from "@volley/engine/runtime/task/input-position.js";
+import { describeOffset, type InputPosition } from "@volley/engine/runtime/task/input-position.js";
 import type { ThreadStack } from "@volley/engine/wire/messages.js";
 import type { ThreadSession } from "./thread-session.js";
 
@@ -41,7 +41,8 @@ export async function pausedRow(
     const row = await evaluate(shortened, "generatePreview");
     if (row === undefined || row.type === "undefined") continue;
     const position: InputPosition | undefined = (await evaluate(positionCode, "returnByValue"))?.value;
-    return { record: hideCredentials(describe(row)), ...(position && positionDetails(position)) };
+    const located = position && { inputFile: position.path, inputPosition: describeOffset(position) };
+    return { record: hideCredentials(describe(row)), ...located };
   }
   return undefined;
 }

@@ -4,14 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Prng } from "@volley/engine/lib/math/prng.js";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { loadBzip2Decoder } from "./bzip2-decoder.js";
+import { decodeBzip2Block } from "./bzip2-decoder.js";
 import { readBzip2File } from "./read-bzip2.js";
 
 const handlerCount = () => process.listenerCount("uncaughtException") + process.listenerCount("unhandledRejection");
 let addedHandlers: number;
-beforeAll(async () => {
+beforeAll(() => {
   const before = handlerCount();
-  await loadBzip2Decoder();
+  // An empty stream, which loads the decoder.
+  decodeBzip2Block(Buffer.from("425a683917724538509000000000", "hex"));
   addedHandlers = handlerCount() - before;
 });
 

@@ -29,7 +29,7 @@ for (const marker of [BLOCK_MARKER, END_MARKER]) {
   }
 }
 
-/** `loadBzip2Decoder` must have finished. Throws FILE_DAMAGED unless every byte belongs to a stream or is padding. */
+/** Throws FILE_DAMAGED unless every byte belongs to a stream or is padding. */
 export function* readBzip2File(path: string, chunks = readPlainFile({ path, start: 0 })): Generator<Uint8Array> {
   const input = new BitReader(chunks);
   try {

@@ -8,6 +8,8 @@ import { hasVersion, parseVersion } from "@volley/storage/local/versions.js";
 
 /** Large enough to amortize the call, and small enough that the string decoded from a chunk fits in the CPU cache. */
 export const READ_CHUNK_BYTES = 1 << 20;
+/** A buffer of this size stays in the cache of its core, and its string in V8's young generation. */
+const REUSED_CHUNK_BYTES = 112 << 10;
 /** Read size past the reported end of the file. The file may have grown, and virtual files report a size of 0. */
 const BEYOND_BYTES = 4 << 10;
 
@@ -16,8 +18,8 @@ export function* readPlainFile({
   path,
   start,
   version,
-  chunkBytes = READ_CHUNK_BYTES,
   reusesBuffer = false,
+  chunkBytes = reusesBuffer ? REUSED_CHUNK_BYTES : READ_CHUNK_BYTES,
 }: Pick<FileSplit, "path" | "start" | "version" | "chunkBytes" | "reusesBuffer">): Generator<Uint8Array> {
   const descriptor = openInput(path);
   try {

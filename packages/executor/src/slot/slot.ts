@@ -19,7 +19,6 @@ import { hasPendingSetups, runSetups } from "@volley/engine/runtime/slot/slot-se
 import type { CodeHost, CreateStageRunner, StageRunner, TaskOutcome } from "@volley/engine/runtime/stage-runner.js";
 import { MODIFIED_EXIT_CODE } from "@volley/engine/runtime/task/state-messages.js";
 import type { StageSpec } from "@volley/engine/runtime/task/task-spec.js";
-import { loadBzip2Decoder, needsBzip2Decoder } from "../io/bzip2-decoder.js";
 import { failureOf } from "../shared/failure.js";
 import { GarbageTracker } from "../shared/garbage-tracker.js";
 import { ProcessMemory } from "../shared/process-memory.js";
@@ -290,7 +289,6 @@ class Slot {
       if (environment?.profile === true) this.#profiler ??= new TaskProfiler();
       this.#profiler?.beginTask();
       const run = () => this.#runnerOf(message.task.stageKey).run(message.task, io, message.theft);
-      const start = () => (needsBzip2Decoder(message.task) ? loadBzip2Decoder().then(run) : run());
       const setups = environment?.setups;
       const outcome =
         setups !== undefined && hasPendingSetups(setups)
@@ -298,9 +296,9 @@ class Slot {
               // A polyfill that a setup has installed is meant to stay.
               keepImplicitMethods();
               this.#intrinsicsChange = watchIntrinsics();
-              return start();
+              return run();
             })
-          : start();
+          : run();
       if (outcome instanceof Promise) outcome.then(succeed, fail);
       else succeed(outcome);
     } catch (error) {

@@ -34,6 +34,7 @@ export {
   timeOfDate,
 } from "@volley/engine/lib/values/time-classes.js";
 export type { Warn, WarningCode } from "@volley/engine/lib/warning-codes.js";
+export { describePosition, type InputPosition, lineOfByte } from "@volley/engine/runtime/task/input-position.js";
 export { currentScan } from "@volley/engine/runtime/task/task-progress.js";
 export { formatRow } from "@volley/engine/runtime/text/format-row.js";
 export { nullValueHint } from "@volley/engine/runtime/text/null-value-hint.js";
@@ -54,6 +55,9 @@ export { scanFileRange } from "./csv-boundaries.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
 export { localPathOf, readFile, readFileLines, readFileRange, readObject, writeObject } from "./files.js";
+export { CsvIndex } from "./kernel/csv-index.js";
+export type { JsonPlan } from "./kernel/json-plan.js";
+export { JsonTape } from "./kernel/json-tape.js";
 export { addTaskMetrics, deferTermination, replaceThread, rowMapper } from "./native-code.js";
 export { partitionDirectory } from "./partition-directory.js";
 export { discardAccumulatorUpdates } from "./preview.js";

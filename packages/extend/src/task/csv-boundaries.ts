@@ -37,9 +37,8 @@ const HEAD_BYTES = 1024;
 /** Scans a range of a file in a task, and returns the result as the task's only row. Records begin at `contentStart`. */
 export function scanFileRange(dialect: CsvDialect, range: FileRange, contentStart: number): [QuoteScan] {
   const end = range.start + range.length;
-  return [
-    scanQuotes((start) => readFile(range.file, { start, expectedLength: end - start }), range, dialect, contentStart),
-  ];
+  const readFrom = (start: number) => readFile(range.file, { start, expectedLength: end - start, reusesBuffer: true });
+  return [scanQuotes(readFrom, range, dialect, contentStart)];
 }
 
 /** Like `scanFileRange`, for a file whose records begin with its text. */

@@ -1,5 +1,7 @@
 /** The state machine of CSV quoting, which finds the line breaks that end records without parsing the fields. */
 
+import { CsvIndex } from "./kernel/csv-index.js";
+
 /** The characters that structure a CSV file. */
 export interface CsvDialect {
   /** The field separator, one ASCII character. */
@@ -31,11 +33,10 @@ export type QuoteState = (typeof QUOTE_STATES)[number];
 const LF = 10;
 const CR = 13;
 const SPACE = 32;
-/** Searching this many bytes in a loop is cheaper than calling `indexOf`. */
-const NEARBY_BYTES = 32;
 
 /**
- * Follows the quotes of CSV text across chunks of bytes. With `escape`, that character also escapes a quote.
+ * Follows the quotes of CSV text across chunks of bytes, each in an array of its own. With `escape`, that character also escapes
+ * a quote.
  *
  * @example const end = new CsvQuotes({ sep: ",", quote: '"' }).readLine(Buffer.from('"a\nb",c\nd'), 0) // 8
  */
@@ -47,6 +48,7 @@ export class CsvQuotes {
   readonly #escape: number;
   /** -1 if spaces are ordinary text. */
   readonly #space: number;
+  readonly #index: CsvIndex;
 
   constructor(dialect: CsvDialect, state: QuoteState = "afterLineFeed") {
     const lastByte = (text = "") => Buffer.from(text).at(-1) ?? -1;
@@ -55,6 +57,7 @@ export class CsvQuotes {
     this.#quote = lastByte(dialect.quote);
     this.#escape = dialect.escape === dialect.quote ? -1 : lastByte(dialect.escape);
     this.#space = dialect.allowsSpaces === true && dialect.sep !== " " ? SPACE : -1;
+    this.#index = new CsvIndex(-1, this.#quote, this.#escape);
   }
 
   /** The state after the bytes that were read. */
@@ -70,28 +73,30 @@ export class CsvQuotes {
   /** Reads through the next CR or LF outside quotes, and returns the index after it. Returns -1 if the bytes end first. */
   readLine(bytes: Uint8Array, from: number): number {
     for (let at = from; at < bytes.length;) {
-      // Only a quote ends a quoted field. A split is also read as if it began in one, and most files have no quote.
-      if (this.#state === "inside" && this.#escape < 0) at = indexOrEnd(bytes, this.#quote, at);
-      if (at === bytes.length) break;
-      const byte = bytes[at++]!;
+      const listed = this.#index.next(bytes, at);
+      this.#pass(bytes, at, listed);
+      if (listed === bytes.length) break;
+      const byte = bytes[listed]!;
       this.#state = this.#next(byte);
+      at = listed + 1;
       if ((byte === LF || byte === CR) && !this.isInside) return at;
     }
     return -1;
   }
 
-  /** Reads the rest of the bytes. It is much faster than `readLine`, because it jumps from quote to quote. */
+  /** Reads the rest of the bytes. */
   skip(bytes: Uint8Array, from: number): void {
-    for (let at = from; at < bytes.length;) {
-      const end = Math.min(indexOrEnd(bytes, this.#quote, at) + 1, bytes.length);
-      if (this.#escape < 0) {
-        // Before the quote, only the last byte that is not an allowed space determines the state.
-        let last = end - 2;
-        while (last > at && bytes[last] === this.#space) last--;
-        at = Math.max(at, last);
-      }
-      while (at < end) this.#state = this.#next(bytes[at++]!);
-    }
+    // Most files have no quote.
+    if (this.#escape < 0 && !bytes.includes(this.#quote, from)) this.#pass(bytes, from, bytes.length);
+    else for (let at = from; at >= 0;) at = this.readLine(bytes, at);
+  }
+
+  /** Reads bytes without a quote or an escape. Only the last one that is not an allowed space, and those after it, matter. */
+  #pass(bytes: Uint8Array, from: number, until: number): void {
+    if (this.#state === "inside") return;
+    let at = until - 1;
+    while (at > from && bytes[at] === this.#space) at--;
+    for (at = Math.max(at, from); at < until; at++) this.#state = this.#next(bytes[at]!);
   }
 
   #next(byte: number): QuoteState {
@@ -106,13 +111,4 @@ export class CsvQuotes {
     if (byte !== this.#space || state === "unquoted" || state === "padded") return "unquoted";
     return state === "closed" ? state : "padded";
   }
-}
-
-function indexOrEnd(bytes: Uint8Array, byte: number, from: number): number {
-  const until = Math.min(bytes.length, from + NEARBY_BYTES);
-  for (let at = from; at < until; at++) {
-    if (bytes[at] === byte) return at;
-  }
-  const at = bytes.indexOf(byte, until);
-  return at < 0 ? bytes.length : at;
 }

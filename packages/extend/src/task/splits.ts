@@ -27,18 +27,23 @@ export async function readSplitAsync<S, R>(read: Reader<S, R>, batches: AsyncIte
 function countRows(rows: unknown): unknown {
   const metrics = runningTaskIo()?.metrics;
   if (metrics === undefined || typeof rows !== "object" || rows === null) return rows;
-  const count = (result: IteratorResult<unknown>) => {
-    if (!result.done) metrics.rowsRead++;
-    return result;
-  };
   // Plain iterators cost less per row than another generator.
   if (Symbol.iterator in rows) {
     const iterator = (rows as Iterable<unknown>)[Symbol.iterator]();
-    const next = () => count(iterator.next());
+    // V8 inlines this function into the loop of the stage, and then allocates no result.
+    const next = () => {
+      const result = iterator.next();
+      if (!result.done) metrics.rowsRead++;
+      return result;
+    };
     return { [Symbol.iterator]: () => ({ next, return: iterator.return?.bind(iterator) }) };
   }
   if (!(Symbol.asyncIterator in rows)) return rows;
   const iterator = (rows as AsyncIterable<unknown>)[Symbol.asyncIterator]();
-  const next = async () => count(await iterator.next());
+  const next = async () => {
+    const result = await iterator.next();
+    if (!result.done) metrics.rowsRead++;
+    return result;
+  };
   return { [Symbol.asyncIterator]: () => ({ next, return: iterator.return?.bind(iterator) }) };
 }

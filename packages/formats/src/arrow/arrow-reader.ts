@@ -4,6 +4,7 @@ import { currentScan } from "volley/internal";
 import { converterTo, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext } from "../read/format-reader.js";
+import { END, type PullRow } from "../read/pulled-rows.js";
 import {
   damagedFile,
   decoding,
@@ -52,7 +53,7 @@ export const arrowReader: FormatReader<undefined> = {
   },
 };
 
-function* readRows(input: RandomAccess, range: FileRange, context: ReadContext): Generator<unknown> {
+function* readRows(input: RandomAccess, range: FileRange, context: ReadContext): Generator<PullRow> {
   const { path } = input;
   const layout = decoding(path, () => readLayout(input));
   // An empty RDD that was saved without a schema has no columns, and is compatible with any other file.
@@ -85,20 +86,29 @@ function* readRows(input: RandomAccess, range: FileRange, context: ReadContext):
   };
   // Counting the rows of the earlier ranges takes many small reads, so it is done only for an error or a bad record.
   let rowsBeforeRange: number | undefined;
-  let rowsRead = 0;
+  let rowsBeforeBatch = 0;
+  let index = 0;
+  let rowCount = 0;
   const locateRow = () => {
     rowsBeforeRange ??= countRowsBefore(input, layout, range.start);
-    return { path, unit: "row", offset: rowsBeforeRange + rowsRead } as const;
+    return { path, unit: "row", offset: rowsBeforeRange + rowsBeforeBatch + index } as const;
   };
   context.showPosition?.(locateRow);
+  const pull = () => {
+    for (index++; index < rowCount; index++) {
+      const row = build(index);
+      if (!(row instanceof RejectedRow)) return row;
+      context.badRecords.report(locateRow(), row, () => rowText(row.row));
+    }
+    return END;
+  };
   const scan = currentScan();
   for (let batch = decoding(path, nextBatch); batch !== undefined; batch = decoding(path, nextBatch)) {
     scan.startBatch(batch.numRows);
-    for (let index = 0, count = batch.numRows; index < count; index++, rowsRead++) {
-      const row = build(index);
-      if (row instanceof RejectedRow) context.badRecords.report(locateRow(), row, () => rowText(row.row));
-      else yield row;
-    }
+    rowsBeforeBatch += rowCount;
+    rowCount = batch.numRows;
+    index = -1;
+    yield pull;
   }
 }
 

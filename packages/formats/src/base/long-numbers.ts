@@ -77,22 +77,21 @@ function productError(a: number, b: number): number {
 }
 
 /**
- * Whether the text may have a number for which `test` holds. Most bytes are skipped.
+ * Whether the text may have a number for which `test` holds. Most bytes are skipped. `from` and `until` must be at the ends of lines.
  *
  * @internal
  */
-export function mayHaveLongNumber(bytes: Uint8Array, test = isRounded): boolean {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  for (let at = LONG_NUMBER_LENGTH - 1; at < bytes.length; at += LONG_NUMBER_LENGTH) {
+export function mayHaveLongNumber(bytes: Buffer, test = isRounded, from = 0, until = bytes.length): boolean {
+  for (let at = from + LONG_NUMBER_LENGTH - 1; at < until; at += LONG_NUMBER_LENGTH) {
     if (!isDigitOrPoint(bytes[at])) continue;
     let start = at;
-    while (start > 0 && isDigitOrPoint(bytes[start - 1])) start--;
-    while (at < bytes.length && isDigitOrPoint(bytes[at])) at++;
+    while (start > from && isDigitOrPoint(bytes[start - 1])) start--;
+    while (at < until && isDigitOrPoint(bytes[at])) at++;
     if (at - start < LONG_NUMBER_LENGTH) continue;
     if (!BEFORE_NUMBER.has(bytes[start - (bytes[start - 1] === MINUS ? 2 : 1)] ?? 10)) continue;
     if (!IN_EXPONENT.has(bytes[at] ?? 0) && isShortestText(bytes, start, at)) continue;
     while (IN_EXPONENT.has(bytes[at] ?? 0)) at++;
-    if (test(buffer.toString("latin1", start, at))) return true;
+    if (test(bytes.toString("latin1", start, at))) return true;
   }
   return false;
 }

@@ -3,13 +3,15 @@ import type { FileRange, InputFile } from "volley/extend";
 import { describeValueAt, nullValueHint, scanFileRange } from "volley/internal";
 import { isNumeric, textParser, type ValueType } from "volley/schema";
 import { type CsvFindings, NO_FINDINGS, type ValueFormat } from "../base/csv-findings.js";
-import { invalidRecord, Rejection } from "../read/bad-records.js";
+import { invalidLine, Rejection } from "../read/bad-records.js";
 import type { Column, FormatReader, InlineReader, ReadContext } from "../read/format-reader.js";
 import { type OpenRange, openRange, restOfFile } from "../read/open-range.js";
+import { END } from "../read/pulled-rows.js";
 import { type RowBuilder, rowBuilder } from "../read/row-builder.js";
 import { TextWindow } from "../read/text-window.js";
 import { formatHint, valueParser } from "./column-formats.js";
 import { warnOfRepeatedName } from "./column-names.js";
+import { nullTexts } from "./csv-characters.js";
 import { csvRecords } from "./csv-records.js";
 import { CsvScanner, type CsvSyntax } from "./csv-scanner.js";
 import { type CsvDescription, type DeclaredColumn, describeCsv } from "./describe-csv.js";
@@ -37,7 +39,13 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const { description, names, build, checked, head } = start;
       if (context.type === undefined) warnOfRepeatedName(description.fields, names);
       const readFrom = (offset: number) => withoutFooter(checked(opened.readFrom(offset)), description.footer);
-      window = new TextWindow(range, { encoding: settings.encoding, firstRecord: description.dataStart, readFrom });
+      const { encoding } = settings;
+      window = new TextWindow(range, {
+        encoding,
+        firstRecord: description.dataStart,
+        readFrom,
+        isLocal: opened.isLocal,
+      });
       const scanner = new CsvScanner(window, { ...settings, ...description.quoting }, context.badRecords.isComplete);
       const advice = () =>
         layoutAdvice([...csvRecords(head.replace(/[^\r\n]*$/, ""), description.quoting)], description.first?.row ?? 0);
@@ -46,13 +54,16 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const textOf = () => scanner.recordText();
       window.showProgress(range);
       context.showPosition?.(() => scanner.position);
-      while (scanner.next()) {
-        // In a file with one column, a blank line is a null.
-        if (scanner.isBlankLine && names.length > 1) continue;
-        const row = scanner.damage ?? syntaxProblem(scanner, names) ?? build(scanner);
-        if (row instanceof Rejection) context.badRecords.report(scanner.position, row, textOf, hint);
-        else yield row;
-      }
+      yield () => {
+        while (scanner.next()) {
+          // In a file with one column, a blank line is a null.
+          if (scanner.isBlankLine && names.length > 1) continue;
+          const row = scanner.damage ?? syntaxProblem(scanner, names) ?? build(scanner);
+          if (!(row instanceof Rejection)) return row;
+          context.badRecords.report(scanner.position, row, textOf, hint);
+        }
+        return END;
+      };
     } finally {
       window?.close();
       opened.close();
@@ -122,7 +133,7 @@ function startReading(opened: OpenRange, file: InputFile, context: ReadContext, 
     if (settings.decimal === undefined && declared?.some(({ kind }) => kind === "number"))
       requireSameDecimal(text, file, description, findings);
     const names = byPosition ?? description.names;
-    return { description, names, checked, head, build: csvRowBuilder(file, names, context, findings) };
+    return { description, names, checked, head, build: csvRowBuilder(file, names, context, findings, settings) };
   } catch (error) {
     if (!badRecords.isComplete || !VolleyError.is(error, "INVALID_DATA")) throw error;
     return new Rejection(error.message);
@@ -132,10 +143,7 @@ function startReading(opened: OpenRange, file: InputFile, context: ReadContext, 
 function requireClosedQuotes({ first }: CsvDescription, { path }: InputFile): void {
   if (first?.hasStrayQuote !== true) return;
   const reason = `the header ${JSON.stringify(first.text.slice(0, 100))} has an unclosed quote, or text after a closing quote`;
-  throw invalidRecord(
-    { path, unit: "byte", offset: first.start },
-    `${reason}. Check the options sep, quote and escape`,
-  );
+  throw invalidLine(path, first.line, `${reason}. Check the options sep, quote and escape`);
 }
 
 /** Reports every record, including the header, so that the file can be put together again. */
@@ -162,7 +170,9 @@ function csvRowBuilder(
   names: readonly string[],
   context: ReadContext,
   { formats }: CsvFindings,
+  { nullValue }: CsvReadSettings,
 ): RowBuilder<CsvScanner> {
+  const nullHasDigit = nullTexts(nullValue).some((text) => /\d/.test(text));
   const nameToFormat = new Map(formats);
   const columns = names.map((name, field): Column<CsvScanner> => {
     const format = nameToFormat.get(name);
@@ -171,7 +181,7 @@ function csvRowBuilder(
       type: "string",
       isNeverNull: true,
       reader: (type) => fieldReader(field, type, format),
-      inline: format === undefined ? (type, isUsed) => inlineReader(field, type, isUsed) : undefined,
+      inline: format === undefined ? (type, isUsed) => inlineReader(field, type, isUsed, nullHasDigit) : undefined,
     };
   });
   return rowBuilder(file, columns, context);
@@ -223,16 +233,22 @@ function inFormat(
   };
 }
 
-function inlineReader(field: number, type: ValueType, isUsed: boolean): InlineReader<CsvScanner> | undefined {
+function inlineReader(
+  field: number,
+  type: ValueType,
+  isUsed: boolean,
+  nullHasDigit: boolean,
+): InlineReader<CsvScanner> | undefined {
   const isText = textParser(type) === undefined;
   if (!isText && !isNumeric(type.kind) && type.kind !== "date") return undefined;
   const parsed = type.kind === "date" ? `record.shortDate(${field}, ${isUsed})` : `record.shortNumber(${field})`;
-  const value = isText ? `record.text(${field})` : parsed;
-  const allowsNull = type.isNullable === true || type.isOptional === true;
+  const value = isText ? `record.${isUsed ? "text" : "anyText"}(${field})` : parsed;
+  // A null without a digit is no number or date, so it reaches `read` anyway.
+  const looksForNull = (type.isNullable === true || type.isOptional === true) && (isText || nullHasDigit);
   const read = fieldReader(field, type);
   return {
     // `read` decides what a quoted `nullValue` or a blank field is.
-    code: () => (allowsNull ? `record.isNull(${field}, true) ? undefined : ${value}` : value),
+    code: () => (looksForNull ? `record.isNull(${field}, true) ? undefined : ${value}` : value),
     convert: (_, scanner) => read(scanner),
   };
 }

@@ -1,10 +1,12 @@
 /**
  * Finds the fields of CSV records (RFC 4180) without creating strings. A quote opens a quoted field only at the start
- * of a field, and is text elsewhere. `alignCsvRanges` follows the same rules.
+ * of a field, and is text elsewhere. `alignCsvRanges` follows the same rules. The SIMD kernel lists the bytes
+ * that matter, so the scanner steps only through those, and a line without a quote needs no steps.
  */
 
-import { shortDate, shortNumber } from "../read/ascii-values.js";
-import { BAD_TEXT_LENGTH_MAX, invalidRecord, type RecordPosition, Rejection } from "../read/bad-records.js";
+import { CsvIndex, type InputPosition } from "volley/internal";
+import { shortDate, shortNumber, smallInteger } from "../read/ascii-values.js";
+import { BAD_TEXT_LENGTH_MAX, invalidRecord, Rejection } from "../read/bad-records.js";
 import { CR, LF, type TextWindow } from "../read/text-window.js";
 import { type NullValue, nullTexts } from "./csv-characters.js";
 
@@ -36,8 +38,19 @@ export class CsvScanner {
   readonly #escape: number;
   readonly #escapes: RegExp;
   readonly #nulls: readonly Uint8Array[];
-  /** The start, end and quoting of each field. The quotes of a well-formed field are outside its bounds. */
-  #fields = new Int32Array(3 * 32);
+  readonly #index: CsvIndex;
+  /**
+   * A field lies between `#before[#base + field]` and `#after[#base + field + 1]`, both excluded. For a record without a quote,
+   * both are the entries of the index. For any other they are its own, and the quotes of a well-formed field are excluded too.
+   */
+  #before: Int32Array = new Int32Array(0);
+  #after: Int32Array = new Int32Array(0);
+  #base = 0;
+  #own = { before: new Int32Array(32), after: new Int32Array(33), quoting: new Uint8Array(32) };
+  #isPlain = false;
+  /** The bytes of the window, for reading several at once. */
+  #words: DataView = new DataView(new ArrayBuffer(0));
+  #bytes: Uint8Array | undefined;
   #recordStart = 0;
   #recordEnd = 0;
   readonly #readsAnyRecord: boolean;
@@ -51,6 +64,7 @@ export class CsvScanner {
     this.#sep = syntax.sep.charCodeAt(0);
     this.#quote = syntax.quote === "" ? -1 : syntax.quote.charCodeAt(0);
     this.#escape = syntax.escape && syntax.escape !== syntax.quote ? syntax.escape.charCodeAt(0) : -1;
+    this.#index = new CsvIndex(this.#sep, this.#quote, this.#escape);
     const special = [this.#quote, this.#escape].flatMap((byte) =>
       byte < 0 ? [] : `\\x${byte.toString(16).padStart(2, "0")}`,
     );
@@ -70,7 +84,7 @@ export class CsvScanner {
     return this.fieldCount === 1 && this.#isBlank(this.#recordStart, this.#recordEnd);
   }
 
-  get position(): RecordPosition {
+  get position(): InputPosition {
     return this.#window.positionOf(this.#recordStart);
   }
 
@@ -86,17 +100,33 @@ export class CsvScanner {
   }
 
   text(field: number): string {
-    const fields = this.#fields;
-    const text = this.#window.decode(fields[3 * field]!, fields[3 * field + 1]!);
-    return fields[3 * field + 2] === QUOTED_WITH_ESCAPES ? text.replace(this.#escapes, "$1") : text;
+    const text = this.#window.decode(this.#startOf(field), this.#endOf(field));
+    return this.#quotingOf(field) === QUOTED_WITH_ESCAPES ? text.replace(this.#escapes, "$1") : text;
+  }
+
+  /** Like `text`, for a field that the job does not read. */
+  anyText(field: number): string {
+    this.#window.validate(this.#startOf(field), this.#endOf(field));
+    return "";
+  }
+
+  #startOf(field: number): number {
+    return this.#before[this.#base + field]! + 1;
+  }
+
+  #endOf(field: number): number {
+    return this.#after[this.#base + field + 1]!;
+  }
+
+  #quotingOf(field: number): number {
+    return this.#isPlain ? UNQUOTED : this.#own.quoting[field]!;
   }
 
   /** Whether a field is an unquoted `nullValue`. If it `cannotBeText`, it may also be quoted, or blank. */
   isNull(field: number, cannotBeText = false): boolean {
-    const fields = this.#fields;
-    const start = fields[3 * field]!;
-    const end = fields[3 * field + 1]!;
-    if (cannotBeText ? this.#isBlank(start, end) : fields[3 * field + 2] !== UNQUOTED) return cannotBeText;
+    const start = this.#startOf(field);
+    const end = this.#endOf(field);
+    if (cannotBeText ? this.#isBlank(start, end) : this.#quotingOf(field) !== UNQUOTED) return cannotBeText;
     const { bytes } = this.#window;
     const nulls = this.#nulls;
     for (let index = 0; index < nulls.length; index++) {
@@ -119,7 +149,7 @@ export class CsvScanner {
   /** Whether the record has this many fields, or one more that is empty. */
   hasFieldCount(count: number): boolean {
     if (this.fieldCount !== count + 1) return this.fieldCount === count;
-    return this.#fields[3 * count] === this.#recordEnd;
+    return this.#startOf(count) === this.#recordEnd;
   }
 
   /** Returns advice for a malformed field if it looks like one that Spark wrote. */
@@ -130,51 +160,79 @@ export class CsvScanner {
 
   /** Parses a short decimal such as -12.5 from the bytes. Returns undefined for any other text. */
   shortNumber(field: number): number | undefined {
-    return shortNumber(this.#window.bytes, this.#fields[3 * field]!, this.#fields[3 * field + 1]!);
+    const start = this.#startOf(field);
+    const end = this.#endOf(field);
+    const small = smallInteger(this.#words, start, end);
+    return small >= 0 ? small : shortNumber(this.#window.bytes, start, end);
   }
 
   /** Parses the most common forms of a date from the bytes. Returns undefined for any other text. */
   shortDate(field: number, isUsed: boolean): Date | undefined {
-    return shortDate(this.#window.bytes, this.#fields[3 * field]!, this.#fields[3 * field + 1]!, isUsed);
+    return shortDate(this.#window.bytes, this.#startOf(field), this.#endOf(field), isUsed);
   }
 
   /** Returns false if the window ends before the record does. */
   #scanRecord(): boolean {
-    const window = this.#window;
-    const { bytes } = window;
-    const { length } = bytes;
-    const sep = this.#sep;
-    let at = window.at;
-    let field = 0;
+    const index = this.#index;
     this.malformedField = -1;
     this.#openQuote = undefined;
+    const { bytes, at } = this.#window;
+    if (bytes !== this.#bytes) this.#words = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#bytes = bytes;
+    this.#isPlain = index.findPlainLine(bytes, at);
+    if (!this.#isPlain) return this.#scanFields();
+    this.#before = index.entries;
+    this.#after = index.entries;
+    this.#base = index.firstEntry;
+    return this.#endRecord(index.entries[index.lastEntry]!, index.lastEntry - index.firstEntry);
+  }
+
+  #scanFields(): boolean {
+    const { bytes } = this.#window;
+    const { length } = bytes;
+    const index = this.#index;
+    const sep = this.#sep;
+    let { at } = this.#window;
+    let field = 0;
     for (; ; field++, at++) {
-      if (3 * field === this.#fields.length) this.#growFields();
-      const fields = this.#fields;
+      if (field === this.#own.quoting.length) this.#growFields();
       const start = at;
       if (at < length && bytes[at] === this.#quote) at = this.#skipQuoted(field, start);
       if (at < 0) return false;
       const afterQuote = at;
       let byte = -1;
-      for (; at < length; at++) {
+      for (at = index.next(bytes, at); at < length; at = index.next(bytes, at + 1)) {
         byte = bytes[at]!;
-        if (byte === sep || (byte <= CR && (byte === LF || byte === CR))) break;
+        if (byte === sep || byte === LF || byte === CR) break;
       }
       if (afterQuote === start || afterQuote < at) {
-        fields[3 * field] = start;
-        fields[3 * field + 1] = at;
-        fields[3 * field + 2] = UNQUOTED;
+        this.#setField(field, start, at, UNQUOTED);
         // Readers disagree on whether a quote after a space opens the field.
         const isPadded = at > start + 1 && bytes[start] === SPACE && bytes[start + 1] === this.#quote;
         if ((afterQuote > start || isPadded) && this.malformedField < 0) this.malformedField = field;
       }
       if (byte !== sep) break;
     }
-    const next = window.afterLineEnd(at);
+    this.#before = this.#own.before;
+    this.#after = this.#own.after;
+    this.#base = 0;
+    return this.#endRecord(at, field + 1);
+  }
+
+  #setField(field: number, start: number, end: number, quoting: number): void {
+    const own = this.#own;
+    own.before[field] = start - 1;
+    own.after[field + 1] = end;
+    own.quoting[field] = quoting;
+  }
+
+  #endRecord(end: number, fieldCount: number): boolean {
+    const window = this.#window;
+    const next = window.afterLineEnd(end);
     if (next < 0) return false;
-    this.fieldCount = field + 1;
+    this.fieldCount = fieldCount;
     this.#recordStart = window.at;
-    this.#recordEnd = at;
+    this.#recordEnd = end;
     window.at = next;
     return true;
   }
@@ -186,7 +244,8 @@ export class CsvScanner {
     const { multiLine } = this.#syntax;
     const escapeByte = this.#escape;
     let quoting = QUOTED;
-    for (let at = start + 1; at < bytes.length; at++) {
+    const index = this.#index;
+    for (let at = index.next(bytes, start + 1); at < bytes.length; at = index.next(bytes, at + 1)) {
       const byte = bytes[at];
       if (byte === escapeByte && (bytes[at + 1] === quote || bytes[at + 1] === escapeByte)) {
         quoting = QUOTED_WITH_ESCAPES;
@@ -197,9 +256,7 @@ export class CsvScanner {
         quoting = QUOTED_WITH_ESCAPES;
         at++;
       } else {
-        this.#fields[3 * field] = start + 1;
-        this.#fields[3 * field + 1] = at;
-        this.#fields[3 * field + 2] = quoting;
+        this.#setField(field, start + 1, at, quoting);
         return at + 1;
       }
     }
@@ -219,8 +276,11 @@ export class CsvScanner {
   }
 
   #growFields(): void {
-    const larger = new Int32Array(2 * this.#fields.length);
-    larger.set(this.#fields);
-    this.#fields = larger;
+    const { before, after, quoting } = this.#own;
+    const count = 2 * quoting.length;
+    this.#own = { before: new Int32Array(count), after: new Int32Array(count + 1), quoting: new Uint8Array(count) };
+    this.#own.before.set(before);
+    this.#own.after.set(after);
+    this.#own.quoting.set(quoting);
   }
 }

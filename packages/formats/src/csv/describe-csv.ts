@@ -7,7 +7,7 @@ import { isUtf8 } from "node:buffer";
 import Papa from "papaparse";
 import type { InputFile } from "volley/extend";
 import { ENCODING_ADVICE, type OpenText, showValue } from "volley/internal";
-import { invalidRecord } from "../read/bad-records.js";
+import { invalidLine } from "../read/bad-records.js";
 import { isPartFile } from "../read/open-range.js";
 import { columnNames } from "./column-names.js";
 import { isTabSeparated } from "./csv-characters.js";
@@ -188,12 +188,9 @@ function fitsBetterThanComma(records: ReadRecords, sep: string): boolean {
   return isTable(records(sep, SEARCHED_RECORDS)) && (cutsDecimals || !isTable(byComma));
 }
 
-function requireUtf8({ start, end, text: line }: LeadingRecord, text: OpenText, { path }: InputFile): void {
-  if (text.encoding !== "utf-8" || !line.includes("\ufffd") || isUtf8(text.bytes.first(end).subarray(start))) return;
-  throw invalidRecord(
-    { path, unit: "byte", offset: start },
-    `${showValue(line)} is not valid UTF-8. ${ENCODING_ADVICE}`,
-  );
+function requireUtf8({ start, end, line, text: shown }: LeadingRecord, text: OpenText, { path }: InputFile): void {
+  if (text.encoding !== "utf-8" || !shown.includes("\ufffd") || isUtf8(text.bytes.first(end).subarray(start))) return;
+  throw invalidLine(path, line, `${showValue(shown)} is not valid UTF-8. ${ENCODING_ADVICE}`);
 }
 
 /** Whether a separator follows the last name, but not the last field of the first row. */

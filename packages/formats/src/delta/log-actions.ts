@@ -5,6 +5,7 @@ import { entriesOf, type Field, isRecord, type ValueType } from "volley/schema";
 import { jsonReader } from "../json/json-reader.js";
 import { readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
+import { PulledRows } from "../read/pulled-rows.js";
 import { damagedFile } from "../read/random-access.js";
 import { mapMetadata } from "../table/column-mapping.js";
 import type { FileBlock, TableField, TableType } from "../table/table-snapshot.js";
@@ -185,8 +186,9 @@ export function readLines(file: InputFile, columns: readonly Field[]): Iterable<
   // A commit has at least one action. Skipping an empty file would return the rows of another version.
   if (file.size === 0) throw damagedFile(file.path, "it is empty");
   const range = { file, start: 0, length: file.size };
-  if (file.path.endsWith(".json")) return jsonReader.read(range, context, { encoding: undefined });
-  return readParquet(range, context, { mapMetadata: (stored) => mapMetadata(stored, columns.map(storedField)) });
+  if (file.path.endsWith(".json")) return new PulledRows(jsonReader.read(range, context, { encoding: undefined }));
+  const fields = columns.map(storedField);
+  return new PulledRows(readParquet(range, context, { mapMetadata: (stored) => mapMetadata(stored, fields) }));
 }
 
 /** Returns the actions of one parsed line of a commit. */

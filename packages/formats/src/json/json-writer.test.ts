@@ -12,3 +12,15 @@ it("writes lines without the partition keys", () => {
   buffer.clear();
   expect([buffer.length(), buffer.bytes()]).toEqual([0, 0]);
 });
+
+it.each([
+  [[]],
+  [[{ a: 1n, b: [new Date(0), undefined, Number.NaN] }, null, "text"]],
+  [["~~", "~~", ',"~~",']],
+  [[[1, "~~", 2], { a: ["~~", "~~", "~~"] }]],
+])("encodes the batch %# as it does each row", (rows) => {
+  const [together, single] = [0, 1].map(() => jsonWriter({ partitionBy: [] }).createBuffer());
+  together.addAll(rows);
+  for (const row of rows) single.add(row);
+  expect(together.stored()).toEqual(single.stored());
+});

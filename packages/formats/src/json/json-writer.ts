@@ -1,4 +1,4 @@
-import { toJsonText } from "volley/schema";
+import { toJsonText, toJsonTexts } from "volley/schema";
 import {
   type FormatWriter,
   lineBuffer,
@@ -10,13 +10,14 @@ import { rowMismatch } from "../write/row-mismatch.js";
 
 export function jsonWriter({ partitionBy, compression }: WriteSettings): FormatWriter<string[]> {
   const omitted = Object.fromEntries(partitionBy.map((name) => [name, undefined]));
-  const encode = (row: unknown) =>
-    toJsonText(partitionBy.length > 0 ? { ...(row as object), ...omitted } : row, rowMismatch);
+  const stored = (row: unknown) => (partitionBy.length > 0 ? { ...(row as object), ...omitted } : row);
+  const encode = (row: unknown) => toJsonText(stored(row), rowMismatch);
+  const encodeAll = (rows: readonly unknown[]) => toJsonTexts(rows.map(stored), rowMismatch);
   return {
     extension: ".json",
     compression: compression === "gzip" ? compression : undefined,
     batchBytes: TEXT_BATCH_BYTES,
-    createBuffer: () => lineBuffer(encode),
+    createBuffer: () => lineBuffer(encode, encodeAll),
     open: lineWriter,
   };
 }

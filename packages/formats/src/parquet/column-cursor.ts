@@ -1,19 +1,27 @@
 /** Reads the values of one top-level Parquet column, row by row. */
 
-import type { RowGroup, SchemaTree } from "hyparquet";
+import type { DecodedArray, RowGroup, SchemaTree } from "hyparquet";
 import type { ByteRange } from "../read/merged-ranges.js";
 import { damagedFile, type RandomAccess } from "../read/random-access.js";
 import { type Assembler, assemblerOf, leafPathsOf } from "./assemble-nested.js";
 import { ColumnPages, chunkStart } from "./column-pages.js";
+import { CodedPage } from "./flat-pages.js";
 import { LeafCursor } from "./leaf-cursor.js";
 
 /** The compressed bytes that the columns of a task read ahead in total. */
 const READ_AHEAD_BYTES = 32 << 20;
 
 export class ColumnCursor {
-  /** The values that have been decoded, and the index of the next one. Generated code reads them directly. */
+  /** The current page, which generated code reads directly. If it has `codes`, they are the indexes of its rows' `values`. */
   values: ArrayLike<unknown> = [];
+  codes: Int32Array | undefined;
+  /** The rows of the page, and the index of the next one. */
+  length = 0;
   at = 0;
+  /** Whether the bigints of a dictionary become numbers where that is exact, which saves converting them in each row. */
+  wantsNumbers = false;
+  #dictionary: DecodedArray | undefined;
+  #entries: unknown[] = [];
   readonly #root: SchemaTree;
   readonly #column: SchemaTree;
   readonly #decodesVectors: boolean;
@@ -43,7 +51,7 @@ export class ColumnCursor {
     });
     this.#read =
       this.#assembler?.(leaves.map((pages) => new LeafCursor(input.path, pages))) ?? (() => this.#nextOf(leaves[0]!));
-    this.values = [];
+    this.length = 0;
     this.at = 0;
   }
 
@@ -64,11 +72,26 @@ export class ColumnCursor {
   }
 
   #nextOf(pages: ColumnPages): unknown {
-    while (this.at === this.values.length) {
-      this.values = pages.next();
+    while (this.at === this.length) {
+      const page = pages.next();
+      this.values = page instanceof CodedPage ? this.#entriesOf(page.dictionary) : page;
+      this.codes = page instanceof CodedPage ? page.codes : undefined;
+      this.length = (this.codes ?? this.values).length;
       this.at = 0;
     }
-    return this.values[this.at++];
+    return this.values[this.codes === undefined ? this.at++ : this.codes[this.at++]!];
+  }
+
+  /** Returns the value of each code. The pages of a chunk share them, and a BigInt64Array would allocate a bigint for each row. */
+  #entriesOf(dictionary: DecodedArray): unknown[] {
+    if (dictionary !== this.#dictionary) {
+      this.#dictionary = dictionary;
+      const isNumber = (value: unknown) =>
+        this.wantsNumbers && typeof value === "bigint" && Number.isSafeInteger(Number(value));
+      this.#entries = Array.from<unknown, unknown>(dictionary, (value) => (isNumber(value) ? Number(value) : value));
+      this.#entries.push(null);
+    }
+    return this.#entries;
   }
 }
 

@@ -8,7 +8,7 @@ import type { ColumnMetaData, CompressionCodec, DecodedArray, Encoding, ParquetP
 import { parquetHeader, readPage } from "hyparquet/src/column.js";
 import { convert, DEFAULT_PARSERS } from "hyparquet/src/convert.js";
 import { damagedFile, decoding, type RandomAccess } from "../read/random-access.js";
-import { type ColumnDecoder, decodeFlatPage } from "./flat-pages.js";
+import { CodedPage, type ColumnDecoder, decodeFlatPage } from "./flat-pages.js";
 import { dataHeaderOf, type PageHeader, pageContents } from "./page-contents.js";
 import { thriftLength } from "./thrift-length.js";
 
@@ -89,8 +89,8 @@ export class ColumnPages {
     return this.#valuesLeft > 0;
   }
 
-  /** Returns one value per row of the next page. The column must not be nested. */
-  next(): DecodedArray {
+  /** Returns the rows of the next page. The column must not be nested. */
+  next(): DecodedArray | CodedPage {
     return decoding(this.#input.path, () => {
       const { header, bytes } = this.nextDataPage();
       return this.#decode(header, bytes, this.#decoder);
@@ -103,7 +103,7 @@ export class ColumnPages {
       if (this.#position >= this.#end || !this.hasNext) throw this.damaged("has fewer values than its row group");
       const { header, body } = this.#readPage();
       const contents = () => pageContents(header, body, this.#codec, this.#decoder.schemaPath);
-      if (header.type === "DICTIONARY_PAGE") this.#dictionary = this.#decode(header, contents(), this.#decoder);
+      if (header.type === "DICTIONARY_PAGE") this.#dictionary = this.#values(header, contents(), this.#decoder);
       const valueCount = dataHeaderOf(header)?.num_values ?? 0;
       if (valueCount === 0) continue;
       if (valueCount > this.#valuesLeft) throw this.damaged("has more values than its metadata states");
@@ -122,12 +122,17 @@ export class ColumnPages {
       { element, children: [], count: 1, path: [element.name] },
     ];
     const header = { type: "DATA_PAGE", data_page_header: { num_values: count, encoding } } as PageHeader;
-    const values = this.#decode(header, bytes, { ...this.#decoder, element, schemaPath });
+    const values = this.#values(header, bytes, { ...this.#decoder, element, schemaPath });
     if (values.length !== count) throw this.damaged("has a page with fewer values than it states");
     return values;
   }
 
-  #decode(header: PageHeader, page: Uint8Array, decoder: ColumnDecoder): DecodedArray {
+  #values(header: PageHeader, page: Uint8Array, decoder: ColumnDecoder): DecodedArray {
+    const decoded = this.#decode(header, page, decoder);
+    return decoded instanceof CodedPage ? decoded.values() : decoded;
+  }
+
+  #decode(header: PageHeader, page: Uint8Array, decoder: ColumnDecoder): DecodedArray | CodedPage {
     const vector = this.#decodesVectors ? decodeFlatPage(header, page, decoder, this.#dictionary) : undefined;
     if (vector !== undefined) return vector;
     const plain = { ...header, compressed_page_size: page.length, uncompressed_page_size: page.length };

@@ -13,13 +13,32 @@ import { dataHeaderOf, type PageHeader } from "./page-contents.js";
 
 export type ColumnDecoder = Parameters<typeof readPage>[2];
 
-/** `page` is the result of `pageContents`. Returns one value per row, or the values of a dictionary page. */
+/** A page whose values stay in its dictionary. The code of a null is the length of the dictionary. */
+export class CodedPage {
+  readonly codes: Int32Array;
+  readonly dictionary: DecodedArray;
+
+  constructor(codes: Int32Array, dictionary: DecodedArray) {
+    this.codes = codes;
+    this.dictionary = dictionary;
+  }
+
+  values(): unknown[] {
+    const { codes, dictionary } = this;
+    const values = new Array<unknown>(codes.length);
+    for (let at = 0; at < codes.length; at++)
+      values[at] = codes[at]! < dictionary.length ? dictionary[codes[at]!] : null;
+    return values;
+  }
+}
+
+/** `page` is the result of `pageContents`. Returns the rows of a data page, or the values of a dictionary page. */
 export function decodeFlatPage(
   header: PageHeader,
   page: Uint8Array,
   decoder: ColumnDecoder,
   dictionary: DecodedArray | undefined,
-): DecodedArray | undefined {
+): DecodedArray | CodedPage | undefined {
   const bytes = Buffer.from(page.buffer, page.byteOffset, page.length);
   try {
     if (header.type === "DICTIONARY_PAGE")
@@ -30,9 +49,8 @@ export function decodeFlatPage(
     if (v2 !== undefined && (v2.num_nulls !== count - presentCount || v2.repetition_levels_byte_length !== 0))
       return undefined;
     const encoded = bytes.subarray(valuesStart);
-    let values: DecodedArray | undefined;
-    if (encoding === "PLAIN") values = plainValues(encoded, presentCount, decoder);
-    else if (encoding.endsWith("_DICTIONARY")) values = dictionaryValues(encoded, presentCount, dictionary ?? []);
+    if (encoding.endsWith("_DICTIONARY")) return codedPage(encoded, presentCount, levels, dictionary ?? []);
+    const values = encoding === "PLAIN" ? plainValues(encoded, presentCount, decoder) : undefined;
     return values === undefined || presentCount === count ? values : withNulls(values, levels!);
   } catch {
     // The general decoder describes the damage.
@@ -87,17 +105,23 @@ function plainStrings(bytes: Buffer, count: number): string[] | undefined {
   return strings;
 }
 
-function dictionaryValues(bytes: Buffer, count: number, dictionary: DecodedArray): unknown[] | undefined {
+function codedPage(
+  bytes: Buffer,
+  presentCount: number,
+  levels: Int32Array | undefined,
+  dictionary: DecodedArray,
+): CodedPage | undefined {
   const bitWidth = bytes.readUInt8(0);
   if (bitWidth === 0) return undefined;
-  const indices = readRuns(bytes.subarray(1), bitWidth, count);
-  const values = new Array<unknown>(count);
-  for (let at = 0; at < count; at++) {
-    const value: unknown = dictionary[indices[at]!];
-    if (value === undefined) return undefined;
-    values[at] = value;
+  const present = readRuns(bytes.subarray(1), bitWidth, presentCount);
+  const { length } = dictionary;
+  for (let at = 0; at < presentCount; at++) {
+    if (present[at]! >>> 0 >= length) return undefined;
   }
-  return values;
+  if (levels === undefined || levels.length === presentCount) return new CodedPage(present, dictionary);
+  const codes = new Int32Array(levels.length);
+  for (let at = 0, next = 0; at < codes.length; at++) codes[at] = levels[at] === 1 ? present[next++]! : length;
+  return new CodedPage(codes, dictionary);
 }
 
 function withNulls(present: DecodedArray, levels: Int32Array): unknown[] {

@@ -1,10 +1,11 @@
 import { type FileMetaData, parquetSchema, type RowGroup, type SchemaTree } from "hyparquet";
 import type { FileRange } from "volley/extend";
 import { currentScan, durationUnits, partsOfField } from "volley/internal";
-import { converterTo, type ValueType } from "volley/schema";
+import { converterTo, isNumeric, type ValueType } from "volley/schema";
 import { rowText } from "../read/bad-records.js";
 import type { Column, FormatReader, ReadContext, RowRange } from "../read/format-reader.js";
 import { mergeRanges } from "../read/merged-ranges.js";
+import { END, type PullRow } from "../read/pulled-rows.js";
 import { decoding, isInRange, type RandomAccess } from "../read/random-access.js";
 import { RejectedRow, rowBuilder } from "../read/row-builder.js";
 import { ColumnCursor, isFlat } from "./column-cursor.js";
@@ -49,7 +50,7 @@ export const parquetReader: FormatReader<undefined> = {
   },
 };
 
-export function* readParquet(range: FileRange, context: ReadContext, view: ParquetView): Generator<unknown> {
+export function* readParquet(range: FileRange, context: ReadContext, view: ParquetView): Generator<PullRow> {
   const { mapMetadata = (same) => same, mapColumns = (same) => same, rows, deletionTest } = view;
   const input = openParquet(range.file);
   try {
@@ -72,17 +73,24 @@ export function* readParquet(range: FileRange, context: ReadContext, view: Parqu
     scan.follow(() => (scan.rows - rowsBefore) / rowCount);
     let offset = 0;
     context.showPosition?.(() => ({ path: input.path, unit: "row", offset }));
-    for (const { group, start, end } of groups) {
-      for (const cursor of cursors) cursor.startRowGroup(group, merging);
-      for (offset = start; offset < end; offset++) {
+    let groupEnd = 0;
+    const pull = () => {
+      for (offset++; offset < groupEnd; offset++) {
         if (isDeleted?.(offset) === true) {
           for (const cursor of cursors) cursor.next();
           continue;
         }
         const row = build(undefined);
-        if (row instanceof RejectedRow) report(context, input.path, offset, row);
-        else yield row;
+        if (!(row instanceof RejectedRow)) return row;
+        report(context, input.path, offset, row);
       }
+      return END;
+    };
+    for (const { group, start, end } of groups) {
+      for (const cursor of cursors) cursor.startRowGroup(group, merging);
+      offset = start - 1;
+      groupEnd = end;
+      yield pull;
     }
   } finally {
     input.close();
@@ -140,6 +148,7 @@ function columnsOf(
       inline(type) {
         if (!isFlat(node) || decoderOf(node, file, type).convert !== undefined) return undefined;
         const { cursor, convert } = open(type);
+        cursor.wantsNumbers = isNumeric(type.kind);
         return { state: cursor, convert, code: nextValueCode };
       },
       isAlwaysValid: (type) => isFlat(node) && isAlwaysValid(node.element, decoder, type, metadata.row_groups),
@@ -154,7 +163,8 @@ function timeUnits({ element, children }: SchemaTree): string[] {
 
 /** Each column gets its own copy of this code, which V8 specializes for the column's kind of array. */
 function nextValueCode(cursor: string): string {
-  return `${cursor}.at < ${cursor}.values.length ? ${cursor}.values[${cursor}.at++] : ${cursor}.next()`;
+  const index = `${cursor}.codes === undefined ? ${cursor}.at++ : ${cursor}.codes[${cursor}.at++]`;
+  return `${cursor}.at < ${cursor}.length ? ${cursor}.values[${index}] : ${cursor}.next()`;
 }
 
 /** As in Spark, a row group belongs to the range that contains its middle. */

@@ -12,6 +12,10 @@ it.each([
   ["INT64", "bigint", "number", true, {}],
   ["INT64", "bigint", "number", false, { max_value: 2n ** 53n }],
   ["INT64", "bigint", "number", false, { min_value: undefined }],
+  ["INT64", "bigint", "safeint", true, {}],
+  ["INT64", "bigint", "safeint", false, { max_value: 2n ** 53n }],
+  ["INT64", "bigint", "int32", false, {}],
+  ["DOUBLE", "number", "safeint", false, {}],
   ["INT64", "Date", "date", false, {}],
 ])("%s decoded as %s is always a valid %s: %s (%#)", (type, decoded, kind, isValid, change) => {
   expect(

@@ -21,7 +21,7 @@ export function isAlwaysValid(
   const mayRejectNull = type.isNullable !== true && element.repetition_type !== "REQUIRED";
   if (mayRejectNull && !everyChunk(({ null_count: nulls }) => nulls === 0n)) return false;
   if (type.kind === "date") return decoder.type === "Date" && hasBounds(isValidDate);
-  if (type.kind !== "number") return decoder.type === type.kind;
+  if (type.kind !== "number" && type.kind !== "safeint") return decoder.type === type.kind;
   if (decoder.type === "number") return element.type === "INT32";
   const isSigned = decoder.type === "bigint" && !("stored" in decoder.stored);
   return isSigned && hasBounds((bound) => typeof bound === "bigint" && Number.isSafeInteger(Number(bound)));

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { shortDate, shortNumber } from "./ascii-values.js";
+import { shortDate, shortNumber, smallInteger } from "./ascii-values.js";
 
 const parse = (parser, text) => parser(Buffer.from(`9${text}9`), 1, 1 + text.length, true);
 
@@ -23,4 +23,14 @@ it.each([
   [["T24:00:00", "T10:60:00", "T10:30:60", "T10:30:05+01", "T10:30:05.12x", "x10:30:05", "T10-30-05"], undefined],
 ])("reads the times %j as %s", (times, milliseconds) => {
   for (const time of times) expect(parse(shortDate, `1970-01-01${time}`)?.getTime(), time).toBe(milliseconds);
+});
+
+it("reads one to four digits at once, whatever precedes them", () => {
+  const read = (text) =>
+    smallInteger(new DataView(Uint8Array.from(Buffer.from(`9\xff9${text}`, "latin1")).buffer), 3, 3 + text.length);
+  const numbers = [...Array(10_000).keys(), "007"].map(String);
+  expect(numbers.map(read)).toEqual(numbers.map(Number));
+  const others = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte)).filter((one) => !/\d/.test(one));
+  const texts = others.flatMap((one) => [one, `1${one}`, `${one}1`, `1${one}11`, `${one}999`]);
+  expect(["", "12345", ...texts].filter((text) => read(text) !== -1)).toEqual([]);
 });

@@ -15,6 +15,18 @@ const DAYS_FROM_YEAR_1_TO_1970 = 719_162;
 /** Stands for the valid dates of a field that the job does not read. */
 const UNUSED_DATE = new Date(0);
 
+/** Parses one to four digits without a branch on their number, which the processor could not predict. Returns -1 for other text. */
+export function smallInteger(bytes: DataView, start: number, end: number): number {
+  const unusedBits = 32 - 8 * (end - start);
+  if (unusedBits < 0 || unusedBits === 32 || end < 4) return -1;
+  // Each byte becomes the value of its digit, and those before `start` become zeros.
+  const digits = ((bytes.getInt32(end - 4, true) ^ 0x30303030) >>> unusedBits) << unusedBits;
+  // Adding 118 sets the high bit of a byte above 9.
+  if ((((digits + 0x76767676) | digits) & 0x80808080) !== 0) return -1;
+  const pairs = (Math.imul(digits, 10) + (digits >>> 8)) & 0x00ff00ff;
+  return (pairs & 255) * 100 + (pairs >>> 16);
+}
+
 /** Parses a short decimal such as -12.5. Returns undefined for any other text. */
 export function shortNumber(bytes: Uint8Array, start: number, end: number): number | undefined {
   const first = bytes[start] === MINUS ? start + 1 : start;

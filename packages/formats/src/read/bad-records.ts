@@ -1,7 +1,8 @@
 import { inspect } from "node:util";
 import { type BadRecordsOption, VolleyError } from "volley";
 import type { FileRange } from "volley/extend";
-import { warnIfTasksAgree, warnOnce, withoutSecrets } from "volley/internal";
+import { describePosition, type InputPosition, warnIfTasksAgree, warnOnce, withoutSecrets } from "volley/internal";
+import { mapRows, type PullRow } from "./pulled-rows.js";
 
 /** A partition adds at most this many records to the accumulator, each with at most this many characters. */
 const COLLECTED_MAX = 1000;
@@ -18,13 +19,6 @@ export class Rejection {
   constructor(reason: string) {
     this.reason = reason;
   }
-}
-
-/** The position of a record: a byte offset in the decompressed text, or the index of a row, both starting at 0. */
-export interface RecordPosition {
-  readonly path: string;
-  readonly unit: "byte" | "row";
-  readonly offset: number;
 }
 
 /**
@@ -57,7 +51,7 @@ export class BadRecords {
 
   /** Throws INVALID_DATA unless the record is to be skipped. `hint` returns further lines for the error. */
   report(
-    position: RecordPosition,
+    position: InputPosition,
     { reason }: Rejection,
     textOf: () => string,
     hint?: (reason: string) => string,
@@ -76,18 +70,18 @@ export class BadRecords {
   }
 
   /** Returns the good rows of a range, and calls `finishRange` for it. */
-  watch(range: FileRange, rows: Iterable<unknown>): Iterable<unknown> {
+  watch(range: FileRange, reader: Generator<PullRow>): Generator<PullRow> {
     // A file with `onlyRows` is read for its bad records alone.
-    return this.#option === "fail" || range.file.onlyRows !== undefined ? rows : this.#watch(range, rows);
+    return this.#option === "fail" || range.file.onlyRows !== undefined ? reader : this.#watch(range, reader);
   }
 
-  *#watch(range: FileRange, rows: Iterable<unknown>): Generator<unknown> {
+  *#watch(range: FileRange, reader: Generator<PullRow>): Generator<PullRow> {
     let hasGoodRecord = false;
     try {
-      for (const row of rows) {
+      yield* mapRows(reader, (row) => {
         hasGoodRecord = true;
-        yield row;
-      }
+        return row;
+      });
     } finally {
       this.finishRange(range, hasGoodRecord);
     }
@@ -122,6 +116,13 @@ export function rowText(row: unknown): string {
   return inspect(row, { breakLength: Number.POSITIVE_INFINITY, compact: true, maxStringLength: BAD_TEXT_LENGTH_MAX });
 }
 
-export function invalidRecord({ path, unit, offset }: RecordPosition, reason: string): VolleyError {
-  return new VolleyError("INVALID_DATA", `${path}, ${unit} ${offset}: ${reason}`, { details: { path } });
+/** The error must end the task, because the line of the position is counted. */
+export function invalidRecord(position: InputPosition, reason: string): VolleyError {
+  const { path } = position;
+  return new VolleyError("INVALID_DATA", `${path}, ${describePosition(position)}: ${reason}`, { details: { path } });
+}
+
+/** Like `invalidRecord`, for one of the first lines of a file, whose number is known. */
+export function invalidLine(path: string, line: number, reason: string): VolleyError {
+  return new VolleyError("INVALID_DATA", `${path}, line ${line}: ${reason}`, { details: { path } });
 }

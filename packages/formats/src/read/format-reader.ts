@@ -1,9 +1,11 @@
 /** The contract between the readers of the formats and the code that they share. */
 
 import type { FileRange, InputFile, UsedParts } from "volley/extend";
+import type { InputPosition } from "volley/internal";
 import type { ValueType, ZodSchema } from "volley/schema";
 import type { CsvFindings } from "../base/csv-findings.js";
-import type { BadRecords, RecordPosition } from "./bad-records.js";
+import type { BadRecords } from "./bad-records.js";
+import type { PullRow } from "./pulled-rows.js";
 
 export interface ColumnInfo {
   readonly name: string;
@@ -69,13 +71,13 @@ export interface ReadContext extends RowOptions {
   /** If set, the job reads no other parts of the rows. */
   readonly usedParts?: UsedParts | undefined;
   /** Tells the task how to find the position of the row that was yielded last, which an error then names. */
-  readonly showPosition?: (locateRow: (() => RecordPosition) | undefined) => void;
+  readonly showPosition?: (locateRow: (() => InputPosition) | undefined) => void;
 }
 
 /** Reads one format in tasks. `O` are the format's own options. */
 export interface FormatReader<O> {
-  /** Yields the rows whose records begin in the range. */
-  read(range: FileRange, context: ReadContext, options: O): Iterable<unknown>;
+  /** Reads the rows whose records begin in the range. */
+  read(range: FileRange, context: ReadContext, options: O): Generator<PullRow>;
   /** Returns the columns of a file, or undefined if it is empty. Formats without columns do not have this method. */
   describe?(file: InputFile, options: O): readonly ColumnInfo[] | undefined;
 }

@@ -1,7 +1,7 @@
 /** Opens the start of a text file for the task that reads a range of it, so that every range describes the file alike. */
 
 import { VolleyError } from "volley";
-import { type FileRange, type InputFile, readFile } from "volley/extend";
+import { type FileRange, type InputFile, localPathOf, readFile } from "volley/extend";
 import { type OpenText, openText } from "volley/internal";
 
 /** A later range needs little more than the first lines. */
@@ -12,6 +12,8 @@ export interface OpenRange {
   readonly text: OpenText;
   /** Whether no other range of the file comes before this one. */
   readonly isFirst: boolean;
+  /** Whether the text is the stored bytes of a file on this host. */
+  readonly isLocal: boolean;
   /** Yields the text from an offset to the end of the file. Call it once, after the last use of `text`. */
   readFrom(offset: number): Iterable<Uint8Array>;
   close(): void;
@@ -35,6 +37,7 @@ export function openRange({ file, start, length }: FileRange, encoding = "utf-8"
   return {
     text,
     isFirst: start === (file.firstByte ?? 0),
+    isLocal: !text.isTranscoded && localPathOf(file) !== undefined,
     readFrom(offset) {
       if (start === 0 || file.encoding !== undefined) return text.bytes.chunks(offset);
       close();

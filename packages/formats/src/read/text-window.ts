@@ -5,11 +5,13 @@
 
 import { isAscii, isUtf8 } from "node:buffer";
 import type { FileRange } from "volley/extend";
-import { currentScan, ENCODING_ADVICE, showValue, singleByteDecoder } from "volley/internal";
-import { invalidRecord, type RecordPosition, Rejection } from "./bad-records.js";
+import { currentScan, ENCODING_ADVICE, type InputPosition, showValue, singleByteDecoder } from "volley/internal";
+import { invalidRecord, Rejection } from "./bad-records.js";
 
 export const LF = 10;
 export const CR = 13;
+const TAB = 9;
+const SPACE = 32;
 
 /** Without a limit, an unclosed quote would load the rest of the file into memory. */
 export const RECORD_BYTES_MAX = 64 << 20;
@@ -22,6 +24,8 @@ interface WindowOptions {
   readonly encoding?: string | undefined;
   /** The offset of the file's first record. The default is 0. */
   readonly firstRecord?: number;
+  /** Whether the offsets are those of the stored bytes of a file on this host, whose lines an error can count. */
+  readonly isLocal?: boolean;
   /** Yields the text from an offset to the end of the file. It is called once. */
   readonly readFrom: (start: number) => Iterable<Uint8Array>;
 }
@@ -33,7 +37,10 @@ export class TextWindow {
   at = 0;
   /** Whether `bytes` reaches the end of the file. */
   isAtEndOfFile = false;
+  /** Whether the encoding is UTF-8. */
+  readonly isUtf8: boolean;
   readonly #path: string;
+  readonly #unit: InputPosition["unit"];
   readonly #decodeSingleBytes: ((bytes: Uint8Array) => string) | undefined;
   readonly #chunks: Iterator<Uint8Array>;
   /** The file offsets of `bytes[0]` and of the end of the range. */
@@ -47,8 +54,10 @@ export class TextWindow {
   #storage = Buffer.alloc(0);
   #unread: Uint8Array = new Uint8Array(0);
 
-  constructor({ file, start, length }: FileRange, { firstRecord = 0, readFrom, encoding }: WindowOptions) {
+  constructor({ file, start, length }: FileRange, { firstRecord = 0, readFrom, encoding, isLocal }: WindowOptions) {
+    this.isUtf8 = encoding === undefined;
     this.#path = file.path;
+    this.#unit = isLocal === true ? "localByte" : "byte";
     this.#decodeSingleBytes = encoding === undefined ? undefined : singleByteDecoder(encoding);
     // Whether a line begins at `start` depends on the byte before it.
     this.#offset = start > firstRecord ? start - 1 : firstRecord;
@@ -124,6 +133,11 @@ export class TextWindow {
     throw invalidRecord(this.positionOf(from), problem.reason);
   }
 
+  /** Like `decode`, for text that nothing reads. */
+  validate(from: number, until: number): void {
+    if (!this.#isAscii) this.decode(from, until);
+  }
+
   encodingProblem(from: number, until: number): Rejection | undefined {
     if (this.#isAscii || this.#decodeSingleBytes !== undefined || isUtf8(this.bytes.subarray(from, until)))
       return undefined;
@@ -151,8 +165,15 @@ export class TextWindow {
     scan.follow(() => ((this.#offset + this.at - start) * scan.storedPerByte) / length);
   }
 
-  positionOf(index: number): RecordPosition {
-    return { path: this.#path, unit: "byte", offset: this.#offset + index };
+  positionOf(index: number): InputPosition {
+    return { path: this.#path, unit: this.#unit, offset: this.#offset + index };
+  }
+
+  /** Like `positionOf`, after the spaces at the index. Before an element of an indented array, they stand for a line break. */
+  positionAfterSpaces(index: number): InputPosition {
+    let at = index;
+    while (this.bytes[at] === SPACE || this.bytes[at] === TAB) at++;
+    return this.positionOf(at);
   }
 
   close(): void {

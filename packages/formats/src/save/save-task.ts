@@ -57,17 +57,14 @@ export async function writePartition(
     keys.length > 0 ? new PartitionedFiles(format, output, directoryFinder(keys)) : new PartFile(format, output);
   let files = writesEmptyFiles && output.partition === 0 ? open() : undefined;
   const reportTimes = isTyped(settings.format) ? undefined : timeReporter();
-  const add = (row: unknown) => {
-    reportTimes?.(row);
+  const add = (rows: readonly unknown[]) => {
+    if (rows.length === 0) return;
+    if (reportTimes !== undefined) rows.forEach(reportTimes);
     files ??= open();
-    files.add(row);
+    files.addAll(rows);
   };
-  for (const rows of first) {
-    for (const row of rows) add(row);
-  }
-  for await (const batch of batches) {
-    for (const row of batch.rows()) add(validated(settings.schema, row));
-  }
+  for (const rows of first) add(rows);
+  for await (const batch of batches) add(batch.rows().map((row) => validated(settings.schema, row)));
   files?.finish();
 }
 

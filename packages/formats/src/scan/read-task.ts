@@ -11,6 +11,7 @@ import { jsonReader } from "../json/json-reader.js";
 import { parquetReader } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { FormatReader, ReferenceColumns, RowOptions } from "../read/format-reader.js";
+import { mapRows, PulledRows, type PullRow } from "../read/pulled-rows.js";
 
 export interface FormatSettings {
   readonly format: FileFormat;
@@ -102,33 +103,32 @@ export function readRanges(
   function* readAll() {
     for (const range of currentScan().parts(ranges, ({ length }) => length)) yield* read(range);
   }
-  // Every row passes through each generator, and large files have one range per partition.
-  return ranges.length === 1 ? read(ranges[0]!) : readAll();
+  return new PulledRows(readAll());
 }
 
 /** A schema that names the column reads it like a `key=value` directory. Otherwise it is added to the finished row. */
-function* readWithPath(
-  read: (range: FileRange) => Iterable<unknown>,
+function readWithPath(
+  read: (range: FileRange) => Generator<PullRow>,
   name: string,
   { type }: ReadSettings,
   shownPaths: InputPartition["shownPaths"],
   range: FileRange,
-): Generator<unknown> {
+): Generator<PullRow> {
   const { file } = range;
   const path = shownPaths?.get(file.path) ?? file.path;
   if (type?.kind === "struct" && type.fields.some((field) => field.name === name))
-    return yield* read({
+    return read({
       ...range,
       file: { ...file, partitionValues: [...(file.partitionValues ?? []), [name, path]] },
     });
-  for (const row of read(range)) {
+  return mapRows(read(range), (row) => {
     if (!isRecord(row) || Object.hasOwn(row, name)) {
       const problem = isRecord(row) ? "has that field already. Choose another name" : "is not an object";
       const message = `pathColumn cannot add "${name}" to a row of ${path}, which ${problem}`;
       throw new VolleyError("INVALID_DATA", message, { details: { path } });
     }
-    yield { ...row, [name]: path };
-  }
+    return { ...row, [name]: path };
+  });
 }
 
 /** Returns the columns of the first file that has any, as the task's only row. */

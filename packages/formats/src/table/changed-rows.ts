@@ -9,6 +9,7 @@ import type { FileRange } from "volley/extend";
 import { readParquet } from "../parquet/parquet-reader.js";
 import type { BadRecords } from "../read/bad-records.js";
 import type { ReadContext } from "../read/format-reader.js";
+import { PulledRows } from "../read/pulled-rows.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { HASH_WORDS, RowHash } from "./row-hash.js";
 import { deletionTest, type TablePartition } from "./table-reader.js";
@@ -103,7 +104,7 @@ function* hashRange(
   const file = range.file as ChangedFile;
   const view = tableView(file, columns);
   let index = 0;
-  const rows = readParquet(range, context, {
+  const reader = readParquet(range, context, {
     ...view,
     deletionTest(some) {
       const isDeleted = deletionTest(file, some);
@@ -114,7 +115,7 @@ function* hashRange(
     },
   });
   const blocks = new Map<number, { readonly records: Int32Array; length: number }>();
-  for (const row of rows) {
+  for (const row of new PulledRows(reader)) {
     hash.compute(file.change.version, row as object);
     const comparison = (hash.words[0]! >>> 1) % comparisons;
     let block = blocks.get(comparison);
@@ -225,13 +226,13 @@ export function* readChanges(
       next++;
       return false;
     };
-    const rows = readParquet(range, context, {
+    const reader = readParquet(range, context, {
       ...tableView(file, columns),
       rows: isCompared ? [wanted[0]!, wanted.at(-1)! + 1] : undefined,
       deletionTest: (some) => (isCompared ? isLeftOut : deletionTest(file, some)),
     });
     const _change_type = sign > 0 ? "insert" : "delete";
-    for (const row of rows) {
+    for (const row of new PulledRows(reader)) {
       yield addsFields ? { ...(row as object), _change_type, _commit_version: version } : (row as object);
       if (isCompared && next === wanted.length) break;
     }

@@ -8,6 +8,7 @@ import { formatScalar } from "volley/schema";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
+import { PulledRows } from "../read/pulled-rows.js";
 import { damagedFile } from "../read/random-access.js";
 import { vectorRows } from "./deletion-vector.js";
 import type { DataFile, EqualityDeletes, TableField } from "./table-snapshot.js";
@@ -110,7 +111,7 @@ function readRows(file: InputFile, view: ParquetView): Iterable<Row> {
     reference: undefined,
     badRecords: new BadRecords("fail"),
   };
-  return readParquet({ file, start: 0, length: file.size }, context, view) as Iterable<Row>;
+  return new PulledRows(readParquet({ file, start: 0, length: file.size }, context, view)) as Iterable<Row>;
 }
 
 /** Null equals null, and the fields of a null struct are null. */

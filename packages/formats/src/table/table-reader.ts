@@ -5,6 +5,7 @@ import { currentScan } from "volley/internal";
 import { type ParquetView, readParquet } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
 import type { RowRange } from "../read/format-reader.js";
+import { END, PulledRows, type PullRow } from "../read/pulled-rows.js";
 import { type ReadSettings, readContext } from "../scan/read-task.js";
 import { deletedRows } from "./deleted-rows.js";
 import type { DataFile, TableField } from "./table-snapshot.js";
@@ -26,13 +27,17 @@ export function readTablePartition(
   return readTableRanges(settings, input, new BadRecords(settings.badRecords), usedFields, usedParts);
 }
 
-export function* readTableRanges(
+export function readTableRanges(...parameters: Parameters<typeof pullTableRanges>): Iterable<unknown> {
+  return new PulledRows(pullTableRanges(...parameters));
+}
+
+function* pullTableRanges(
   settings: ReadSettings,
   { ranges, columns }: TablePartition,
   badRecords: BadRecords,
   usedFields?: readonly string[],
   usedParts?: UsedParts,
-): Generator<unknown> {
+): Generator<PullRow> {
   const context = { ...readContext(settings, usedFields, usedParts), reference: undefined, badRecords };
   const onlyCounts = usedFields?.length === 0 && settings.type === undefined && settings.columns === undefined;
   for (const range of currentScan().parts(ranges, ({ length }) => length)) {
@@ -40,7 +45,8 @@ export function* readTableRanges(
     // Only the footer tells which rows belong to a part of a file.
     if (onlyCounts && file.rowCount !== undefined && range.length === file.size) {
       context.showPosition(undefined);
-      for (let row = 0; row < file.rowCount; row++) yield {};
+      let rowsLeft = file.rowCount;
+      yield () => (rowsLeft-- > 0 ? {} : END);
       continue;
     }
     const view: ParquetView = { ...tableView(file, columns), deletionTest: (rows) => deletionTest(file, rows) };

@@ -10,6 +10,8 @@ export interface RowBuffer<Rows> {
   bytes(): number;
   /** Throws INVALID_DATA, and stays as it was, if the row cannot be stored. */
   add(row: unknown): void;
+  /** Like `add` for each row, if that is quicker. The rows of a batch fit in memory together. */
+  addAll?: ((rows: readonly unknown[]) => void) | undefined;
   /** Appends one of the rows of another buffer of the same writer. */
   addStored(rows: Rows, index: number): void;
   /** The result is valid until the buffer changes. */
@@ -60,8 +62,11 @@ export function lineWriter(file: OutputWriter): PartWriter<string[]> {
 /** V8 needs this much for a string besides its characters. */
 const STRING_BYTES = 24;
 
-/** `encode` returns the line of a row, or throws INVALID_DATA. */
-export function lineBuffer(encode: (row: unknown) => string): RowBuffer<string[]> {
+/** `encode` returns the line of a row, or throws INVALID_DATA. `encodeAll` does that for several. */
+export function lineBuffer(
+  encode: (row: unknown) => string,
+  encodeAll?: (rows: readonly unknown[]) => string[],
+): RowBuffer<string[]> {
   let lines: string[] = [];
   let bytes = 0;
   const addLine = (line: string) => {
@@ -72,6 +77,7 @@ export function lineBuffer(encode: (row: unknown) => string): RowBuffer<string[]
     length: () => lines.length,
     bytes: () => bytes,
     add: (row) => addLine(encode(row)),
+    addAll: encodeAll && ((rows) => encodeAll(rows).forEach(addLine)),
     addStored: (rows, index) => addLine(rows[index]!),
     stored: () => lines,
     clear() {

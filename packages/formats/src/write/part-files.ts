@@ -40,6 +40,13 @@ export class PartFile<Rows> {
     if (this.#rows.bytes() >= this.#batchBytes) this.#flush();
   }
 
+  /** Like `add` for each row of a batch. */
+  addAll(rows: readonly unknown[]): void {
+    if (this.#rows.addAll === undefined) for (const row of rows) this.add(row);
+    else this.#rows.addAll(rows);
+    if (this.#rows.bytes() >= this.#batchBytes) this.#flush();
+  }
+
   addStored(rows: Rows, index: number): void {
     this.#rows.addStored(rows, index);
     if (this.#rows.bytes() >= this.#batchBytes) this.#flush();
@@ -83,6 +90,8 @@ interface WaitingRows {
   readonly spilled: { readonly start: number; readonly length: number; readonly rowCount: number }[];
 }
 
+const noWaitingRows = (): WaitingRows => ({ indexes: [], spilled: [] });
+
 /** Groups rows by directory, and writes one file per directory when all rows have been added. */
 export class PartitionedFiles<Rows> {
   readonly #format: FormatWriter<Rows>;
@@ -106,13 +115,29 @@ export class PartitionedFiles<Rows> {
 
   /** Throws INVALID_DATA if the row cannot be stored. */
   add(row: unknown): void {
-    const index = this.#waiting.length();
-    const directory = this.#directoryOf(row);
+    this.#place(row, this.#waiting.length());
     this.#waiting.add(row);
-    const waiting = this.#byDirectory.get(directory);
-    if (waiting === undefined) this.#byDirectory.set(directory, { indexes: [index], spilled: [] });
-    else waiting.indexes.push(index);
-    if (this.#waiting.bytes() + index * INDEX_BYTES >= this.#bytesMax) this.#spill();
+    this.#spillIfFull();
+  }
+
+  /** Like `add` for each row of a batch. */
+  addAll(rows: readonly unknown[]): void {
+    const waiting = this.#waiting;
+    if (waiting.addAll === undefined) {
+      for (const row of rows) this.add(row);
+    } else {
+      for (const [at, row] of rows.entries()) this.#place(row, waiting.length() + at);
+      waiting.addAll(rows);
+      this.#spillIfFull();
+    }
+  }
+
+  #place(row: unknown, index: number): void {
+    this.#byDirectory.getOrInsertComputed(this.#directoryOf(row), noWaitingRows).indexes.push(index);
+  }
+
+  #spillIfFull(): void {
+    if (this.#waiting.bytes() + this.#waiting.length() * INDEX_BYTES >= this.#bytesMax) this.#spill();
   }
 
   finish(): void {

@@ -10,7 +10,7 @@ import { childType, type Field, integerBits, isFloat, isInteger, type SqlType } 
 import type { Staging } from "./file-scan.js";
 import { readChunks } from "./pieces.js";
 import { codeOfBadLine, placeOf, SKIP_ADVICE, wholeLines } from "./text-file.js";
-import { CHUNK_BYTES, keyPattern, parseLine } from "./unknown-fields.js";
+import { CHUNK_BYTES, parseLine } from "./unknown-fields.js";
 
 /** JSON has no such numbers, so they are saved as strings. */
 const NOT_FINITE = ["NaN", "Infinity", "-Infinity"];
@@ -47,7 +47,7 @@ function checkedKeys({ name, type }: Field): string[] {
 export function refuseQuotedScalars({ spec, file }: Staging): void {
   const { localPath, part } = file;
   const used = spec.selected.flatMap((item) => (item.isStored && !item.isUnused ? [item.column] : []));
-  const keys = used.flatMap(checkedKeys).map(keyPattern);
+  const keys = used.flatMap(checkedKeys).map((key) => RegExp.escape(JSON.stringify(key)));
   if (keys.length === 0) return;
   // A key may also be written with escapes.
   const suspectKey = new RegExp(String.raw`(?:${keys.join("|")})\s*:\s*["[{]|\\[u/]`);

@@ -11,13 +11,14 @@ import {
 } from "volley/formats";
 import { childType, type SqlType, structType } from "../types/sql-type.js";
 import type { JsonLayout, Reader, Staging } from "./file-scan.js";
+import { PLAIN_VALUES } from "./known-lines.js";
 import { keepLongNumbers } from "./long-numbers.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { refuseQuotedScalars } from "./quoted-scalars.js";
 import { skipBadRecords } from "./skip-bad-records.js";
 import { columnsArgument, textConversions } from "./text-conversions.js";
 import { placeOf, RecordTooLong, readLinesInRange, wholeLines } from "./text-file.js";
-import { PLAIN_VALUES, requireKnownFields } from "./unknown-fields.js";
+import { requireKnownFields } from "./unknown-fields.js";
 
 const SEARCH_BYTES = 2 ** 16;
 const LINE_FEED = 10;

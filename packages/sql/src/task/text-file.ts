@@ -1,7 +1,8 @@
 /** Reads parts of CSV and JSON Lines files in a task. */
 
-import { readFile } from "volley/extend";
+import { localPathOf, readFile } from "volley/extend";
 import { RECORD_BYTES_MAX } from "volley/formats";
+import { lineOfByte } from "volley/internal";
 import type { FileLayout, SplitPart, StagedFile } from "./file-scan.js";
 
 const LINE_FEED = 10;
@@ -97,10 +98,11 @@ export function* linesOf(chunks: Iterable<Uint8Array>): Generator<string> {
   }
 }
 
-/** Names a line of the local copy of a part. In a copy of multi-line JSON, each value has one line. */
+/** Names a line of the local copy of a part. In a copy of multi-line JSON, each value has one line. Call it only for an error that ends the task. */
 export function placeOf({ part: { file, start }, isMultiLine, linesAbove = 0 }: StagedFile, line: number): string {
-  const place = `${file.path}, ${isMultiLine ? "value" : "line"} ${linesAbove + line}`;
-  return start > 0 ? `${place} (lines are counted from byte ${start})` : place;
+  const linesBefore = start > 0 && localPathOf(file) !== undefined ? lineOfByte(file.path, start - 1) : undefined;
+  const place = `${file.path}, ${isMultiLine ? "value" : "line"} ${(linesBefore ?? linesAbove) + line}`;
+  return start > 0 && linesBefore === undefined ? `${place} (lines are counted from byte ${start})` : place;
 }
 
 /** Returns the row of `read.text`. */

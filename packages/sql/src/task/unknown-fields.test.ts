@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { listType, mapType, scalarType, structType } from "../types/sql-type.js";
-import { keyPattern, parseLine, unknownFieldFinder } from "./unknown-fields.js";
+import { parseLine, unknownFieldFinder } from "./unknown-fields.js";
 
 const struct = (types) => structType(Object.entries(types).map(([name, type]) => ({ name, type })));
 const ROW = struct({
@@ -19,5 +19,4 @@ it.each([
 
 it("parses the lines that DuckDB accepts", () => {
   expect(['[-Infinity, "nan,]",]', "[1", ""].map(parseLine)).toEqual([[0, "nan,]"], undefined, undefined]);
-  expect(keyPattern("a.b")).toEqual('"a\\.b"');
 });

@@ -3,10 +3,11 @@
 import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
 import { mayHaveLongNumber } from "volley/formats";
-import { showValue } from "volley/internal";
+import { JsonTape, showValue } from "volley/internal";
 import { childPath, entriesOf, isRecord, kindOf } from "volley/schema";
 import { withText } from "../types/changed-values.js";
 import { childType, type Field, type SqlType, structType } from "../types/sql-type.js";
+import { knownFieldsTest, PLAIN_VALUES, planOfType, UNQUOTED_VALUES } from "./known-lines.js";
 import { readChunks } from "./pieces.js";
 import { TEXT_ADVICE, wholeLines } from "./text-file.js";
 
@@ -74,18 +75,24 @@ export function requireKnownFields(
   );
   const findUnknown = unknownFieldFinder(row);
   const find = unknownFieldFinder(row, "", Object.keys(UNQUOTED_VALUES));
-  const isPlainLine = lineTest(structType(columns), PLAIN_VALUES);
-  const isKnownLine = lineTest(row, UNQUOTED_VALUES);
+  const isPlainLine = knownFieldsTest(structType(columns), PLAIN_VALUES);
+  const isKnownLine = knownFieldsTest(row, UNQUOTED_VALUES);
+  const tape = new JsonTape(planOfType(row), JSON.parse);
   let isPlain = true;
   let number = 0;
-  for (const chunk of wholeLines(readChunks(localPath, CHUNK_BYTES))) {
-    isPlain &&= !mayHaveLongNumber(chunk);
-    const lines = chunk.toString().split("\n");
-    if (lines.at(-1) === "") lines.pop();
-    for (const line of lines) {
+  for (const lines of wholeLines(readChunks(localPath, CHUNK_BYTES))) {
+    const chunk = lines.at(-1) === LINE_FEED ? lines : Buffer.concat([lines, Buffer.of(LINE_FEED)]);
+    for (let start = 0, end = 0; start < chunk.length; start = end) {
       number++;
-      isPlain &&= isPlainLine(line);
-      const value = isPlain || isKnownLine(line) ? undefined : parseLine(line.trim());
+      const slot = tape.findLine(chunk, start);
+      end = slot < 0 ? chunk.indexOf(LINE_FEED, start) + 1 : tape.lineEnd;
+      if (slot >= 0) {
+        isPlain &&= isPlainLine(tape, slot) && !(tape.hasLongNumber && mayHaveLongNumber(chunk, undefined, start, end));
+        if (isPlain || isKnownLine(tape, slot)) continue;
+      }
+      const line = chunk.toString("utf8", start, end).trim();
+      isPlain &&= line === "";
+      const value = parseLine(line);
       const field = find?.(value);
       if (field === undefined) continue;
       const problem =
@@ -98,53 +105,9 @@ export function requireKnownFields(
   return { isPlain };
 }
 
-type Patterns = Readonly<Record<string, string>>;
-
-/** The JSON values that DuckDB's reader converts exactly, by the id of their type. */
-export const PLAIN_VALUES: Patterns = {
-  BIGINT: String.raw`-?\d{1,18}|null`,
-  DOUBLE: String.raw`-?\d{1,15}(?:\.\d+)?(?:[eE][+-]?\d\d?)?|null`,
-  BOOLEAN: "true|false|null",
-};
-
-/** The inferred types that DuckDB's reader would also convert a string to, with the values that are not strings. */
-const UNQUOTED_VALUES: Patterns = Object.fromEntries(
-  ["BIGINT", "DOUBLE", "HUGEINT", "DECIMAL", "BOOLEAN"].map((id) => [id, String.raw`[\w.+-]+`]),
-);
-
-function lineTest(row: SqlType, scalars: Patterns): (line: string) => boolean {
-  const pattern = knownFieldsPattern(row, scalars);
-  if (pattern.length > PATTERN_LENGTH_MAX) return () => false;
-  const expression = new RegExp(`^${pattern}?\\s*$`);
-  return (line) => line.length <= PATTERN_LENGTH_MAX && expression.test(line);
-}
-
 /** Text of this size stays in the CPU's cache and in V8's young generation. */
 export const CHUNK_BYTES = 64 << 10;
-/** Beyond this length of a line or a pattern, matching is no faster than parsing, and needs much stack. */
-const PATTERN_LENGTH_MAX = 8192;
-const SCALAR = String.raw`"[^"\\]*(?:\\.[^"\\]*)*"|[\w.+-]+`;
-
-/** Matches a name as a JSON string. */
-export function keyPattern(name: string): string {
-  return JSON.stringify(name).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-}
-
-/** Matches only JSON values without unknown fields, several times faster than parsing. The rest has to be parsed. */
-function knownFieldsPattern(type: SqlType, scalars: Patterns): string {
-  const series = (open: string, item: string, close: string) =>
-    String.raw`(?:null|${open}\s*(?:(?:${item})\s*(?:,\s*|(?=${close})))*${close})`;
-  if (type.id === "SQLNULL") return "null";
-  if (type.id === "LIST") return series("\\[", knownFieldsPattern(childType(type), scalars), "\\]");
-  if (type.id !== "STRUCT") return `(?:${scalars[type.id] ?? SCALAR})`;
-  const keysByPattern = new Map<string, string[]>();
-  for (const field of type.children) {
-    const pattern = knownFieldsPattern(field.type, scalars);
-    keysByPattern.set(pattern, [...(keysByPattern.get(pattern) ?? []), keyPattern(field.name)]);
-  }
-  const members = Array.from(keysByPattern, ([pattern, keys]) => String.raw`(?:${keys.join("|")})\s*:\s*${pattern}`);
-  return series("\\{", members.join("|"), "\\}");
-}
+const LINE_FEED = 10;
 
 /** A string, or what DuckDB accepts beyond JSON: trailing commas, NaN and infinities. */
 const STRING_OR_EXTENSION = /("[^"\\]*(?:\\.[^"\\]*)*")|(,)(?=\s*[\]}])|-?(?:nan|inf(?:inity)?)/gi;

@@ -16,7 +16,7 @@ import { type ExecutorSize, sharedPools } from "@volley/engine/lib/memory/execut
 import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volley/engine/wire/executor-config.js";
 import { executorDeath } from "./executor-death.js";
 import { ExecutorThread } from "./executor-thread.js";
-import { executorEnvironment, executorNodeFlags } from "./node-flags.js";
+import { addressSpaceFlags, executorEnvironment, executorNodeFlags } from "./node-flags.js";
 import { nodeProgram } from "./other-runtimes.js";
 import { writeTaskOutput } from "./task-output.js";
 
@@ -61,8 +61,9 @@ function startNode(
   const { v8Threads, ioThreads } = sharedPools(size.slots);
   const defaults = { ...allocatorSettings(size), UV_THREADPOOL_SIZE: String(ioThreads) };
   const stdout = isOnCluster === true ? process.stderr : process.stdout;
+  const flags = [`--v8-pool-size=${v8Threads}`, ...addressSpaceFlags(), ...executorNodeFlags()];
   try {
-    const child = spawn(nodeProgram(), [`--v8-pool-size=${v8Threads}`, ...executorNodeFlags(), ...args], {
+    const child = spawn(nodeProgram(), [...flags, ...args], {
       detached: HAS_PROCESS_GROUPS,
       stdio: ["ignore", destinationOf(stdout), destinationOf(process.stderr), "ipc"],
       serialization: "json",

@@ -1,10 +1,21 @@
 /** The Node flags and environment for executor processes. */
 
+import { existsSync, readFileSync } from "node:fs";
 import { inheritedFlags } from "@volley/engine/lib/arguments/inherited-flags.js";
 import { joinNodeOptions, splitNodeOptions } from "@volley/engine/lib/arguments/node-options.js";
 
+const LIMITS_FILE = "/proc/self/limits";
+
 export function executorNodeFlags(execArgv: readonly string[] = process.execArgv): string[] {
   return inheritedFlags(execArgv, "process");
+}
+
+/**
+ * V8 reserves 10 GiB of address space for each memory of WebAssembly, and every slot that reads files has one. Under a limit,
+ * such as that of `ulimit -v`, it must check each access instead. Only Linux has such limits.
+ */
+export function addressSpaceFlags(limits = existsSync(LIMITS_FILE) ? readFileSync(LIMITS_FILE, "utf8") : ""): string[] {
+  return /^Max address space +\d/m.test(limits) ? ["--disable-wasm-trap-handler"] : [];
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The ends of a pipeline that are not an action or a shuffle: a block of all rows, or rows for another pipeline. */
 
-import { ESCAPES, UNUSED } from "../../analysis/uses.js";
+import { ESCAPES, UNUSED, type Use } from "../../analysis/uses.js";
 import { CHUNK_ROWS } from "../../runtime/rows/chunked-rows.js";
 import { tuple } from "../ir/expression.js";
 import type { SinkFragments } from "../operator.js";
@@ -53,14 +53,14 @@ export function flattenChunks(source: string): string {
 }
 
 /** Yields batches of pairs, for a join or an aggregate that reads them without a shuffle. */
-export function yieldPairBatches<P>(e: OperatorEmitter<P>): EndFragments {
+export function yieldPairBatches<P>(e: OperatorEmitter<P>, use: Use = ESCAPES): EndFragments {
   const keys = e.let("keys", "[]");
   const values = e.let("values", "[]");
   const yieldBatch = `yield t.batches.pairs(${keys}, ${values});`;
   return {
     // A join copies the rows that it makes of these pairs.
     use: repeatedPartOf(e.node) === "row" ? UNUSED : ESCAPES,
-    lower: (ir, row) => tuple(...ir.unpair(row)),
+    lower: (ir, row) => tuple(...ir.unpair(ir.prune(row, use))),
     row(row) {
       const [key, value] = e.pair(row).map((part) => e.code(part));
       e.w.line(`${keys}.push(${key});`);

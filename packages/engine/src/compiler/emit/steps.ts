@@ -81,6 +81,11 @@ function emitCopy(fn: FunctionBuilder, { parts }: CopyStep): void {
 /** Returns code that is true if the use of a value may let an object escape. */
 function mayShare(code: string, use: Use): string {
   if (use.kind === "unused" || use.kind === "tested") return "false";
+  if (use.kind === "object") {
+    const fields = Object.entries(use.fields).map(([name, part]) => mayShare(`${code}[${JSON.stringify(name)}]`, part));
+    const tests = [`Object.getPrototypeOf(${code}) !== Object.prototype`, ...fields.filter((test) => test !== "false")];
+    return `(typeof ${code} === "object" && ${code} !== null && (${tests.join(" || ")}))`;
+  }
   if (use.kind !== "array") return `typeof ${code} === "object"`;
   const elements = use.elements.map((element, at) => mayShare(`${code}[${at}]`, element));
   return `(${[`!Array.isArray(${code})`, ...elements.filter((test) => test !== "false")].join(" || ")})`;

@@ -25,9 +25,11 @@ export const mapBatchesOperator = defineOperator<MapBatchesParams, PartitionOper
   kind: "mapBatches",
   facts: PARTITION_FUNCTION_FACTS,
   emit(e, next) {
-    const runner = e.isAsync ? "t.batchFunctions.runBuffered" : "t.batchFunctions.runBatches";
+    const isSource = e.params.prunesFields === true;
+    const inSyncStage = isSource ? "runSource" : "runBatches";
+    const runner = `t.batchFunctions.${e.isAsync ? "runBuffered" : inSyncStage}`;
     const args = argumentsCode(e);
-    if (e.params.prunesFields === true) e.iterateRecords((fields) => `${runner}(${args}, ${fields})`);
+    if (isSource) e.iterateRecords((fields) => `${runner}(${args}, ${fields})`);
     else e.iterate(`${runner}(${args})`, next);
   },
 });

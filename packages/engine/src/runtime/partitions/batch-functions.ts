@@ -39,7 +39,12 @@ const BATCH_ROWS = 1024;
 const BATCH_BYTES = 1 << 20;
 
 /** `t.batchFunctions` in generated code. */
-export const BATCH_FUNCTIONS = { runBatches, runBuffered, runBatchesAsync };
+export const BATCH_FUNCTIONS = { runBatches, runSource, runBuffered, runBatchesAsync };
+
+/** Like `runBatches`, for a source. It has read its split when it returns, so its rows need not pass through a generator. */
+function runSource(t: Runtime, f: BatchFunction, parents: readonly Parts[], ...rest: unknown[]) {
+  return t.checks.iterable(f(...parents.map((parts) => readBatches(t, parts)), ...rest));
+}
 
 /** Calls a synchronous function with the batches of each parent, and yields the rows of its result. */
 function* runBatches(t: Runtime, f: BatchFunction, parents: readonly Parts[], ...rest: unknown[]) {

@@ -6,7 +6,7 @@
 import { type ErrorCode, VolleyError } from "../../lib/errors.js";
 import { describeRecord } from "../../lib/text/show-value.js";
 import { describeThrown } from "../../lineage/describe-thrown.js";
-import { type InputPosition, positionDetails } from "./input-position.js";
+import { describePosition, type InputPosition } from "./input-position.js";
 import type { RowFailureDetails } from "./row-failure.js";
 import type { TaskIo } from "./task-io.js";
 
@@ -46,7 +46,8 @@ export function userFailure(
   ofRow: RowFailureDetails = {},
   position?: InputPosition,
 ): unknown {
-  const located = record === undefined || position === undefined ? {} : positionDetails(position);
+  const locate = () =>
+    record !== undefined && position && { inputFile: position.path, inputPosition: describePosition(position) };
   if (VolleyError.is(error)) {
     if (error.details.partition !== undefined || PASSED_THROUGH.has(error.code)) return error;
     return new VolleyError(error.code, error.message, {
@@ -56,7 +57,7 @@ export function userFailure(
         ...ofRow,
         ...failureDetails(io, site, record),
         inputFile: record === undefined ? undefined : io.state.inputFile,
-        ...located,
+        ...locate(),
       },
     });
   }
@@ -72,7 +73,7 @@ export function userFailure(
       ...failureDetails(io, site, record),
       ...ofRow,
       inputFile: io.state.inputFile,
-      ...located,
+      ...locate(),
     },
   });
 }

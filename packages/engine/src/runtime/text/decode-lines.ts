@@ -23,8 +23,7 @@ function withoutCarriageReturns(pieces: string[]): string[] {
 }
 
 export function decodeText(bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return buffer.toString(isAscii(bytes) ? "latin1" : "utf8");
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
 }
 
 /** Checks four bytes at a time. */

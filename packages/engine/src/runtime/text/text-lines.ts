@@ -13,6 +13,7 @@
 import { VolleyError } from "../../lib/errors.js";
 import { showValue } from "../../lib/text/show-value.js";
 import { countedChunks } from "../files/counted-chunks.js";
+import { describePosition } from "../task/input-position.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { currentScan } from "../task/task-progress.js";
 import { ChunkHead } from "./chunk-head.js";
@@ -52,7 +53,7 @@ export function* readLines(
   }
 }
 
-/** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. By default, they are valid UTF-8. */
+/** Like `readLines`, but passes each run of whole lines to `decode` and yields its results. By default, they are valid UTF-8. Later lines overwrite them. */
 export function* readWholeLines<T>(
   io: TaskIo,
   splits: readonly FileSplit[],
@@ -64,7 +65,7 @@ export function* readWholeLines<T>(
   for (const split of scan.parts(splits, ({ length }) => length)) {
     const decodeAndAdvance: DecodeLines<T> = (bytes, place) => {
       scan.reach(((place.start + bytes.length - split.start) * scan.storedPerByte) / split.length);
-      if (isChecked && !io.isUtf8(bytes)) throw invalidLine(bytes, place);
+      if (isChecked && !io.isUtf8(bytes)) throw invalidLine(bytes, place, isLocalText(io, split));
       return decode(bytes, place);
     };
     yield* new SplitReader(io, split, decodeAndAdvance).read(decoding);
@@ -80,12 +81,17 @@ export function encodingOfFile(io: TaskIo, split: FileSplit, stated: string): st
   return encoding;
 }
 
-function invalidLine(bytes: Uint8Array, { path, start }: LinesPlace): VolleyError {
+function isLocalText(io: TaskIo, split: FileSplit): boolean {
+  return split.codec === undefined && io.hasLocalFile?.(split) === true;
+}
+
+function invalidLine(bytes: Uint8Array, { path, start }: LinesPlace, isLocal: boolean): VolleyError {
   const text = Buffer.from(bytes).toString();
   const invalid = text.indexOf("\ufffd");
   const from = Math.max(text.lastIndexOf("\n", invalid) + 1, invalid - 30);
   const [line] = text.slice(from, invalid + 30).split(/[\r\n]/);
-  const place = `, byte ${start + Buffer.byteLength(text.slice(0, invalid))}: ${showValue(line)}`;
+  const offset = start + Buffer.byteLength(text.slice(0, invalid));
+  const place = `, ${describePosition({ path, unit: isLocal ? "localByte" : "byte", offset })}: ${showValue(line)}`;
   return invalidText(path, STRICT_UTF_8, { place });
 }
 
@@ -117,7 +123,8 @@ class SplitReader<T> {
 
   *read(decoding: TextDecoding): Generator<T> {
     const io = this.#io;
-    const split = this.#split;
+    // Decoders keep the chunks that they have not finished.
+    const split = { ...this.#split, reusesBuffer: this.#split.codec === undefined && decoding.encoding === "utf-8" };
     if (this.#seeking) {
       if (encodingOfFile(io, split, decoding.encoding).startsWith("utf-16")) return;
       return yield* this.#readFrom(split.start, countedChunks(io, split));
@@ -190,7 +197,8 @@ class SplitReader<T> {
   #buffer(bytes: Uint8Array, position: number): void {
     if (bytes.byteLength === 0) return;
     if (this.#pendingBytes === 0) this.#lineStart = position;
-    this.#pending.push(bytes);
+    // The next chunk overwrites these bytes.
+    this.#pending.push(new Uint8Array(bytes));
     this.#pendingBytes += bytes.byteLength;
     this.#rejectLongLine(this.#pendingBytes);
   }
