@@ -23,11 +23,12 @@ import type { Theft } from "./stealing/stealing-host.js";
 import { EnumWatch } from "./task/enum-watch.js";
 import { type PreparedTask, runAttempt } from "./task/run-attempt.js";
 import { StateWatch } from "./task/state-watch.js";
+import { DREW_RANDOM, READ_PARTITION_ID } from "./task/task-accumulators.js";
 import { TaskBindings } from "./task/task-bindings.js";
 import { TaskClasses } from "./task/task-classes.js";
 import { TaskHandles } from "./task/task-handles.js";
 import type { TaskIo } from "./task/task-io.js";
-import { seedRandom } from "./task/task-random.js";
+import { hasDrawnRandom, seedRandom } from "./task/task-random.js";
 import type { PipelineSpec, StageSpec, TaskSpec } from "./task/task-spec.js";
 import { type RunningPipeline, TaskRuntime } from "./task-runtime.js";
 
@@ -241,6 +242,8 @@ function prepareTask(
     },
     outcome: (result) => {
       for (const runtime of runtimes.values()) runtime.inputs.commit();
+      if (io.state.hasReadPartitionId) handles.accumulators.mark(READ_PARTITION_ID);
+      if (hasDrawnRandom()) handles.accumulators.mark(DREW_RANDOM);
       const updates = handles.accumulators
         .updates()
         .filter(([, , block]) => !io.state.discardsAccumulators || block !== undefined);

@@ -6,7 +6,6 @@ import { runChain } from "../stealing/owned-chain.js";
 import { OwnedRun, type OwningTask } from "../stealing/owned-run.js";
 import { RowRun } from "../stealing/row-run.js";
 import type { RowMapper, Work } from "../stealing/stealing-host.js";
-import { TaskContext } from "../task/task-context.js";
 import { nextRunSeed } from "../task/task-random.js";
 import type { ChainSpec, StealingSpec } from "../task/task-spec.js";
 
@@ -53,7 +52,7 @@ export class TaskRuns {
   }
 
   #work(kind: Work["kind"], index: number, isObserved: boolean): Work {
-    const partition = TaskContext.get()?.partitionId ?? this.task.io.partition;
+    const partition = this.task.io.state.partitionId;
     return { kind, index, classes: this.#classes, seed: nextRunSeed(), partition, isObserved };
   }
 }

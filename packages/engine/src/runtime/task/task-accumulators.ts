@@ -26,6 +26,13 @@ export interface AccumulatorLike {
  */
 export type AccumulatorUpdate = [id: number, fields: object, block?: string | undefined, repeated?: string | undefined];
 
+/**
+ * Updates with these ids belong to no accumulator. They tell `durable` that a task has read `partitionId`, or has drawn from
+ * `Math.random`, in its own slot or in another.
+ */
+export const READ_PARTITION_ID = -1;
+export const DREW_RANDOM = -2;
+
 /** The updates of one computation of a partition. */
 interface Tally {
   readonly idToTotal: Map<number, AccumulatorLike>;
@@ -39,6 +46,7 @@ export class TaskAccumulators {
   /** Updates from other slots, of repeated partitions or of accumulators that this task has not met itself. */
   readonly #foreign: AccumulatorUpdate[] = [];
   readonly #tallies: Tally[] = [];
+  readonly #marks = new Set<number>();
   #current = this.#newTally(undefined);
   /** The task and the partitions that are being computed, with the innermost last. */
   readonly #open: Tally[] = [this.#current];
@@ -103,15 +111,23 @@ export class TaskAccumulators {
   add(updates: readonly AccumulatorUpdate[]): void {
     for (const [id, fields, , repeated] of updates) {
       const zero = this.#idToZero.get(id);
-      if (zero === undefined || repeated !== undefined) this.#foreign.push([id, fields, this.#current.block, repeated]);
+      if (id < 0) this.mark(id);
+      else if (zero === undefined || repeated !== undefined)
+        this.#foreign.push([id, fields, this.#current.block, repeated]);
       else
         this.#totalOf(id, zero).merge(Object.defineProperties(zero.copy(), Object.getOwnPropertyDescriptors(fields)));
     }
   }
 
+  /** Reports `READ_PARTITION_ID` or `DREW_RANDOM`. */
+  mark(id: number): void {
+    this.#marks.add(id);
+  }
+
   /** Returns the updates when the task has ended. */
   updates(): AccumulatorUpdate[] {
-    return [...this.#tallies.flatMap(updatesOf), ...this.#foreign];
+    const marks = [...this.#marks].sort().map((id): AccumulatorUpdate => [id, {}]);
+    return [...this.#tallies.flatMap(updatesOf), ...this.#foreign, ...marks];
   }
 
   #newTally(block: string | undefined): Tally {

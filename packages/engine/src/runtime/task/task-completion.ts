@@ -29,9 +29,13 @@ export class TaskCompletion {
   contextOf(partitionId: number): TaskContext {
     const io = this.#io;
     let signal: AbortSignal | undefined;
+    io.state.partitionId = partitionId;
     const context: TaskContext = Object.freeze({
       stageId: io.stageId,
-      partitionId,
+      get partitionId() {
+        io.state.hasReadPartitionId = true;
+        return partitionId;
+      },
       attemptNumber: io.attempt,
       get signal() {
         signal ??= io.cancellation?.signal ?? new AbortController().signal;

@@ -22,6 +22,7 @@ interface RandomStream {
 const nativeRandom = Math.random;
 let applicationSeed = 0;
 let generator: Prng | undefined;
+let hasDrawn = false;
 /** The row whose synchronous function is running, and that of each asynchronous call. */
 let activeRow: RowRandom | undefined;
 const rowOfCall = new AsyncLocalStorage<RowRandom>();
@@ -73,12 +74,23 @@ export function nextRunSeed(): number[] {
 }
 
 /** One function for all tasks, because libraries keep the `Math.random` that they find when they are loaded. */
-const random = (): number => (activeRow ?? rowOfCall.getStore() ?? generator)?.nextDouble() ?? nativeRandom();
+const random = (): number => {
+  const seeded = activeRow ?? rowOfCall.getStore() ?? generator;
+  if (seeded === undefined) return nativeRandom();
+  hasDrawn = true;
+  return seeded.nextDouble();
+};
+
+/** Whether the latest task of this thread has drawn a number that depends on the seed. */
+export function hasDrawnRandom(): boolean {
+  return hasDrawn;
+}
 
 /** Replaces `Math.random`, which stays unseeded until `seedRandom` is called. Returns a function that undoes both. */
 export function replaceMathRandom(): () => void {
   const previous = Math.random;
   Math.random = random;
+  hasDrawn = false;
   return () => {
     Math.random = previous;
     generator = undefined;

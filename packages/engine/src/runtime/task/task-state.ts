@@ -28,6 +28,9 @@ export class TaskState {
   inputFile: string | undefined;
   /** True while `useVariablesOf` is in effect. Another slot would compute rows with the current variables. */
   hasEarlierVariables = false;
+  /** The `partitionId` of the running context, for reads that do not affect the rows. */
+  partitionId = 0;
+  hasReadPartitionId = false;
 
   // The host reads the rest when the task has ended.
 
