@@ -1,4 +1,5 @@
 import type { UsedParts } from "@volley/engine/columnar/used-parts.js";
+import type { PieceLayout } from "@volley/engine/compiler/file-pieces.js";
 import type { SourceOperator } from "@volley/engine/compiler/operator.js";
 import { REPEATABLE_SOURCE_FACTS } from "@volley/engine/compiler/operator-facts.js";
 import { declareFactsOf, defineOperator } from "@volley/engine/compiler/operator-registry.js";
@@ -23,9 +24,15 @@ export type Splits<S> = readonly S[] | ((planner: Planner) => readonly S[] | Pro
 
 const READER_FACTS = { yields: "newRows" } as const;
 
+/** @internal */
+export interface SplitsOfFiles<S> extends PieceLayout<S> {
+  /** Scans the files of some splits, and returns the splits that can be read. */
+  readonly align?: ((planner: Planner, splits: readonly S[]) => Promise<readonly S[]>) | undefined;
+}
+
 interface Params {
   readonly splits: readonly unknown[] | ((planner: Planner, parallelism: Parallelism) => unknown);
-  readonly isStable: boolean;
+  readonly files: SplitsOfFiles<unknown> | undefined;
   readonly parallelism: Parallelism;
 }
 
@@ -38,9 +45,10 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
   countsAtRunTime: true,
   codeParams: () => undefined,
   async prepare(node, tools) {
-    const { splits, parallelism } = node.params;
-    const list = typeof splits === "function" ? await splits(plannerOf(tools), parallelism) : splits;
-    if (!Array.isArray(list)) throwInvalid(`${node.site}: the splits must be an array`);
+    const { splits, files, parallelism } = node.params;
+    const given = typeof splits === "function" ? await splits(plannerOf(tools), parallelism) : splits;
+    if (!Array.isArray(given)) throwInvalid(`${node.site}: the splits must be an array`);
+    const list = (await files?.align?.(plannerOf(tools), given)) ?? given;
     tools.putSource(
       node,
       list.map((split) => [split]),
@@ -48,7 +56,16 @@ const splitsOperator = defineOperator<Params, SourceOperator<Params>>({
     return [...list];
   },
   partitions: (node, metadata) => metadata.prepared<unknown[]>(node).length,
-  withParallelism: (params, parallelism) => (params.isStable ? { ...params, parallelism } : undefined),
+  withParallelism: (params, parallelism) => params.files && { ...params, parallelism },
+  pieceReader(params) {
+    if (params.files === undefined) return undefined;
+    const { align, ...files } = params.files;
+    const scan = align && {
+      without: { ...params, files },
+      of: (splits: readonly unknown[]) => ({ ...params, splits }),
+    };
+    return { ...files, scan, withSplits: (splits) => ({ ...params, files, splits }) };
+  },
   givenSplits: ({ splits }) => (typeof splits === "function" ? undefined : splits),
   input: (node, partition) => ({ kind: "block", block: { kind: "source", rddId: node.id, partition } }),
   emit: (e) => e.scanBatches(`t.blocks.splitBatches(${e.taskInput()})`),
@@ -79,7 +96,7 @@ export function createSource<S, T>(
      *
      * @internal
      */
-    readonly isStable?: boolean;
+    readonly files?: SplitsOfFiles<S>;
     /**
      * Reading a split again has no side effects, and gives the same rows or fails.
      *
@@ -90,9 +107,10 @@ export function createSource<S, T>(
 ): RDD<T> {
   requireAnyFunction(read, name);
   const f = (readSplit<S, Iterable<T>>).bind(undefined, read);
-  const source = splitsRdd(context, splits, name, internal.isStable);
+  const source = splitsRdd(context, splits, name, internal.files as Params["files"]);
   const rows: RDD<T> = applyToBatches(mapBatchesOperator.kind, source, { f, prunesFields }, name, {});
-  declareFactsOf(baseOf(rows).node, { ...READER_FACTS, isRepeatable: internal.isRepeatable });
+  const ignoresIndex = internal.files !== undefined;
+  declareFactsOf(baseOf(rows).node, { ...READER_FACTS, isRepeatable: internal.isRepeatable, ignoresIndex });
   return rows;
 }
 
@@ -125,12 +143,17 @@ export async function splitsOfRdd(rdd: RDD<unknown>, options?: ActionOptions): P
   return services.plans.splitsOf(source);
 }
 
-function splitsRdd(context: ContextOfRdds, splits: Params["splits"], name: string, isStable = false): RDD<unknown> {
+function splitsRdd(
+  context: ContextOfRdds,
+  splits: Params["splits"],
+  name: string,
+  files?: Params["files"],
+): RDD<unknown> {
   if (typeof splits !== "function" && !Array.isArray(splits))
     throwInvalid(`${name}: the splits must be an array or a function that returns one`);
   const services = servicesOf(context, name);
   services.assertRunning();
   const { parallelism } = services;
-  const params: Params = { splits: typeof splits === "function" ? splits : [...splits], isStable, parallelism };
+  const params: Params = { splits: typeof splits === "function" ? splits : [...splits], files, parallelism };
   return new RDD(services, services.lineage.nodeFactoryAt(new CallSite(name))(splitsOperator.kind, [], params));
 }

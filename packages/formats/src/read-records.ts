@@ -34,7 +34,6 @@ import {
   type MinPartitionsFor,
   servicesOf,
   singleByteDecoder,
-  withoutSecrets,
 } from "volley/internal";
 import {
   containsKind,
@@ -54,7 +53,7 @@ import { checkFormatOptions, invalidOptions } from "./base/options.js";
 import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { callsUsersFunctions } from "./base/schema-parts.js";
 import { csvCharacters } from "./csv/csv-characters.js";
-import { declaredColumns, scanCsvRange } from "./csv/csv-reader.js";
+import { type CsvReadSettings, declaredColumns, scanCsvRange } from "./csv/csv-reader.js";
 import { DIRECTIVE_NAMES, isDateFormat } from "./csv/date-formats.js";
 import { sampleCsv } from "./csv/sample-csv.js";
 import { readDeltaSnapshot } from "./delta/snapshot.js";
@@ -62,6 +61,7 @@ import { type DeltaBatchRange, filesOfBatch, removesRows } from "./delta/stream-
 import type { DeltaCall } from "./delta/transaction-types.js";
 import { checkedIcebergOptions } from "./iceberg/options.js";
 import { readIcebergSnapshot } from "./iceberg/snapshot.js";
+import { layoutOfRecords, TABLE_LAYOUT } from "./piece-layouts.js";
 import { BadRecords } from "./read/bad-records.js";
 import type { SampleCall } from "./read/file-start.js";
 import { refuseWebPages } from "./read/web-pages.js";
@@ -179,14 +179,11 @@ export function readRecordsOrBad(
   const settings = readSettings(context, format, method, options);
   const { minPartitions = 1 } = options;
   const listed = withEncoding(files, settings);
-  const plan = (planner: Planner) =>
-    planPartitions(
-      context,
-      planner,
-      listed,
-      { minPartitions, packedMin: minPartitions, setsFilesAside: true, findings: options.findings },
-      settings,
-    );
+  const request = { minPartitions, packedMin: minPartitions, setsFilesAside: true, findings: options.findings };
+  const plan = async (planner: Planner) => {
+    const { partitions, align } = await planPartitions(context, planner, listed, request, settings);
+    return isScanned(settings) ? align(planner, partitions) : partitions;
+  };
   const read = (readRowsOrBad<InputPartition>).bind(undefined, readRanges.bind(undefined, settings));
   const findType = (planner: Planner) => storedRowType(context, planner, listed, settings);
   return {
@@ -217,7 +214,7 @@ function recordSource(
   const settings = readSettings(context, format, method, options);
   const { includeHidden } = options;
   let listed: readonly InputFile[] = [];
-  let partitions: readonly InputPartition[] = [];
+  let planned: PlannedPartitions | undefined;
   const plan = async (planner: Planner, parallelism = servicesOf(context, method).parallelism) => {
     listed = "files" in input ? input.files : await fileSystem(context).listFiles(input, { includeHidden });
     if (!("files" in input))
@@ -230,15 +227,17 @@ function recordSource(
     );
     // The partitions of listed files must not depend on the machine, because a stream repeats them after a restart.
     const packedMin = "files" in input ? minPartitions : Math.max(minPartitions, parallelism.slots);
-    partitions = await planPartitions(
+    planned = await planPartitions(
       context,
       planner,
       listed,
       { minPartitions, packedMin, findings: options.findings },
       settings,
     );
-    return partitions;
+    return planned.partitions;
   };
+  const align = (planner: Planner, some: readonly InputPartition[]) =>
+    (planned as PlannedPartitions).align(planner, some);
   const rows: RDD<unknown> = createSource(
     context,
     plan,
@@ -246,7 +245,7 @@ function recordSource(
     {
       name: method,
       prunesFields: true,
-      isStable: true,
+      files: { ...layoutOfRecords(settings), align: isScanned(settings) ? align : undefined },
       isRepeatable:
         isRepeatable(settings) && areRepeatableFiles("files" in input ? input.files.map(({ path }) => path) : input),
     },
@@ -254,12 +253,12 @@ function recordSource(
   declareFacts(rows, { morePartitions: adviseMinPartitions });
   if (format === "csv" || format === "json")
     declareFindings(rows, async () => {
-      const [{ ranges: [range] = [], findings = NO_FINDINGS } = {}] = partitions;
+      const [{ ranges: [range] = [], findings = NO_FINDINGS } = {}] = planned?.partitions ?? [];
       return range && findingsOfFile(range.file, settings, findings, { context, collect: (rdd) => rdd.collect() });
     });
   let type: ValueType | undefined;
   const findType = async (planner: Planner) => {
-    await planner.numPartitions(rows);
+    if (planned === undefined) await planner.numPartitions(rows);
     type ??= await storedRowType(context, planner, listed, settings);
     return type;
   };
@@ -390,7 +389,7 @@ function readTable(
   const rows: RDD<unknown> = createSource(context, plan, readTablePartition.bind(undefined, settings), {
     name: method,
     prunesFields: true,
-    isStable: true,
+    files: TABLE_LAYOUT,
     isRepeatable: isRepeatable(settings),
   });
   declareFacts(rows, { morePartitions: adviseMinPartitions });
@@ -490,22 +489,32 @@ interface PartitionRequest extends Pick<ReadOptions, "findings"> {
   readonly setsFilesAside?: boolean;
 }
 
+interface PlannedPartitions {
+  /** If the files are scanned, these may begin inside records. */
+  readonly partitions: readonly InputPartition[];
+  /** Moves the boundaries of some of them to the starts of records. */
+  align(planner: Planner, partitions: readonly InputPartition[]): Promise<InputPartition[]>;
+}
+
+/** Whether only a scan can tell where records begin. */
+function isScanned({ csv }: ReadSettings): boolean {
+  return csv?.multiLine === true && csv.quote !== "";
+}
+
 async function planPartitions(
   context: VolleyContext,
   planner: Planner,
   listed: readonly InputFile[],
   { minPartitions, packedMin, setsFilesAside, findings: given }: PartitionRequest,
   settings: ReadSettings,
-): Promise<InputPartition[]> {
-  const { format, csv, type, isMultiLineJson, pathColumn } = settings;
+): Promise<PlannedPartitions> {
+  const { format, csv, type, isMultiLineJson } = settings;
   // An empty text file has no rows, but an empty Parquet or Arrow file is truncated.
   const files = format === "csv" || format === "json" ? listed.filter(({ size }) => size > 0) : listed;
   if (type === undefined) requireSamePartitionKeys(files);
 
   const findings = given ?? (await sample(files, settings, { context, collect: (rdd) => planner.collect(rdd) }));
-  let ranges = isMultiLineJson ? splitFiles(files, Number.POSITIVE_INFINITY) : split(files, minPartitions);
-  if (csv?.multiLine === true && csv.quote !== "")
-    ranges = await alignRanges(context, ranges, scanCsvRange.bind(undefined, csv, declaredColumns(type)), planner);
+  const ranges = isMultiLineJson ? splitFiles(files, Number.POSITIVE_INFINITY) : split(files, minPartitions);
 
   // CSV files have no types, so a schema alone decides whether they fit.
   const comparesFiles = files.length > 1 && format !== "json" && (format !== "csv" || type === undefined);
@@ -515,14 +524,17 @@ async function planPartitions(
         createSource(context, [files], find.bind(undefined, { format, csv }), { name: "readColumns" }),
       )
     : [];
-  const shownPathsOf = (packed: FileRange[]) =>
-    pathColumn === undefined ? undefined : new Map(packed.map(({ file }) => [file.path, withoutSecrets(file.path)]));
-  return pack(ranges, files, packedMin).map((packed) => ({
-    ranges: packed,
-    reference,
-    ...((findings.formats.length > 0 || findings.isSepFound) && { findings }),
-    shownPaths: shownPathsOf(packed),
-  }));
+  const model = { ranges: [], reference, ...((findings.formats.length > 0 || findings.isSepFound) && { findings }) };
+  const { splitOf } = layoutOfRecords(settings);
+  const partitionsOf = (some: readonly FileRange[]) => pack(some, files, packedMin).map((each) => splitOf(each, model));
+  return {
+    partitions: partitionsOf(ranges),
+    async align(aligner, partitions) {
+      const scan = scanCsvRange.bind(undefined, csv as CsvReadSettings, declaredColumns(type));
+      const unaligned = partitions.flatMap((partition) => partition.ranges);
+      return partitionsOf(await alignRanges(context, unaligned, scan, aligner));
+    },
+  };
 }
 
 function split(files: readonly InputFile[], minPartitions: number): FileRange[] {

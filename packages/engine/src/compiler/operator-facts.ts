@@ -58,6 +58,11 @@ export interface OperatorFacts {
   readonly ordersCalls?: boolean | undefined;
   /** @internal Whether it gives the same rows again without side effects, or fails. By default its functions are analyzed, and a source does not. */
   readonly isRepeatable?: boolean | undefined;
+  /**
+   * @internal Whether each partition has the rows of one partition of a parent, and is the same whatever its index and the
+   * other partitions are. That holds for every operator with `lower`.
+   */
+  readonly ignoresIndex?: boolean | undefined;
   /** @internal Whether an extra job samples the input of this shuffle, and may keep those rows. */
   readonly samplesInput?: boolean | undefined;
   /** @internal Whether the partition to which this shuffle sends a row depends on the order of its input. */

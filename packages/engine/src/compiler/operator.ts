@@ -16,6 +16,7 @@ import type { Parallelism } from "../lib/files/default-splits.js";
 import type { RddNode } from "../lineage/node.js";
 import type { TaskInput } from "../runtime/task/task-spec.js";
 import type { OperatorEmitter } from "./emit/operator-emitter.js";
+import type { PieceReader } from "./file-pieces.js";
 import type { Expression, Variable } from "./ir/expression.js";
 import type { StepBuilder } from "./ir/step-builder.js";
 import type { OperatorFacts } from "./operator-facts.js";
@@ -89,6 +90,8 @@ export interface SourceOperator<P> extends Producer<P> {
   hasManyRows?(node: RddNode<P>, metadata: PlanMetadata): boolean;
   /** @internal Returns the splits if the program has listed them, so that `durable` can compare them. */
   givenSplits?(params: P): readonly unknown[] | undefined;
+  /** @internal For a source that has `withParallelism` and reads files: lets `durable` keep the rows of unchanged files. */
+  pieceReader?(params: P): PieceReader<P> | undefined;
   /** Returns the hosts that store this partition's data. */
   hosts?(node: RddNode<P>, partition: number, metadata: PlanMetadata): readonly string[];
   emit(e: OperatorEmitter<P>, next: EmitNext): void;

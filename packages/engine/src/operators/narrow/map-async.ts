@@ -32,6 +32,7 @@ const operator = defineOperator<CallParams, PartitionOperator<CallParams>>({
     ...ROW_FACTS,
     yields: settings.kind === "flatMap" || settings.chunkSize !== undefined ? "sharedObjects" : "inputRows",
     cost: "asyncCalls",
+    ignoresIndex: true,
     rowsFrom: settings.kind === "filter" ? "inputs" : "nowhere",
   }),
   async: true,

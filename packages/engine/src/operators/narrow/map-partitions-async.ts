@@ -18,7 +18,7 @@ const operator = defineOperator<Params, PartitionOperator<Params>>({
   kind: "mapPartitionsAsync",
   label: "MapPartitionsRDD",
   shape: "partition",
-  facts: { ...PARTITION_FUNCTION_FACTS, cost: "asyncCalls" },
+  facts: { ...PARTITION_FUNCTION_FACTS, cost: "asyncCalls", ignoresIndex: true },
   async: true,
   bindings: ({ f, options }) => [f, options],
   emit: (e, next) => e.iterate(`t.rows.mapPartitionAsync(${e.input(0)}, ${e.binding(0)}, ${e.binding(1)}, t.io)`, next),

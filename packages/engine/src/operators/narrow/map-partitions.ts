@@ -10,7 +10,7 @@ const mapPartitionsOperator = defineOperator<MapPartitionsParams>({
   kind: "mapPartitions",
   label: "MapPartitionsRDD",
   shape: "partition",
-  facts: PARTITION_FUNCTION_FACTS,
+  facts: { ...PARTITION_FUNCTION_FACTS, ignoresIndex: true },
   bindings: ({ f }) => [f],
   emit(e, next) {
     const rows = e.borrowInput(0);
@@ -38,7 +38,7 @@ const glomOperator = defineOperator<object>({
   kind: "glom",
   label: "MapPartitionsRDD",
   shape: "partition",
-  facts: { ...ROW_FACTS, layout: LIST_OF_ROWS },
+  facts: { ...ROW_FACTS, layout: LIST_OF_ROWS, ignoresIndex: true },
   emit: (e, next) => next(e.assign(`[...${e.syncInput(0)}]`)),
 });
 

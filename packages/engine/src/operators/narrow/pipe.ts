@@ -11,7 +11,7 @@ const pipeOperator = defineOperator<PipeParams>({
   kind: "pipe",
   label: "PipedRDD",
   shape: "partition",
-  facts: { ...PARTITION_FUNCTION_FACTS, cost: "program" },
+  facts: { ...PARTITION_FUNCTION_FACTS, cost: "program", ignoresIndex: true },
   bindings: ({ command, env }) => [command, env],
   emit(e, next) {
     e.iterate(`t.files.pipe(${e.syncInput(0)}, ${e.binding(0)}, ${e.binding(1)})`, next);

@@ -6,7 +6,7 @@ const unionOperator = defineOperator<object>({
   kind: "union",
   label: "UnionRDD",
   shape: "alias",
-  facts: REGROUPING_FACTS,
+  facts: { ...REGROUPING_FACTS, ignoresIndex: true },
   partitions: (node, metadata) => node.inputs.reduce((sum, parent) => sum + metadata.numPartitions(parent), 0),
 });
 

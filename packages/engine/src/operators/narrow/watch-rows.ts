@@ -8,7 +8,7 @@ const operator = defineOperator<DriverRows, CustomRowOperator<DriverRows>>({
   kind: "watchRows",
   label: "MapPartitionsRDD",
   shape: "row",
-  facts: SUBSET_FACTS,
+  facts: { ...SUBSET_FACTS, ignoresIndex: true },
   emit(e) {
     const watch = e.let("watch");
     e.w.line(`${watch} = t.checks.watchPartition(${JSON.stringify(e.params)});`);

@@ -1,3 +1,4 @@
+import { type GivenSplits, readerOfFileSplits } from "../../compiler/file-pieces.js";
 import type { SourceOperator } from "../../compiler/operator.js";
 import { fileSourceFacts } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
@@ -8,7 +9,7 @@ import type { FileSplit } from "../../runtime/task/task-io.js";
 import type { TextFormat } from "../../runtime/text/delimited-text.js";
 import { singleByteDecoder } from "../../runtime/text/text-encodings.js";
 
-export interface TextFileParams {
+export interface TextFileParams extends GivenSplits {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
   readonly includeHidden?: boolean | undefined;
@@ -26,8 +27,9 @@ const COMMON = {
   mayRunAhead: true,
   countsAtRunTime: true,
   withParallelism: withDefaultSplits,
-  prepare: ({ params: { paths, minPartitions, includeHidden, listed } }, tools) =>
-    tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false }),
+  pieceReader: readerOfFileSplits,
+  prepare: async ({ params: { paths, minPartitions, includeHidden, listed, splits } }, tools) =>
+    splits ?? tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false }),
   partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
   hasManyRows: (node, metadata) =>
     metadata
