@@ -25,6 +25,7 @@ import { type BadRecord, type RDD, VolleyContext } from "volley";
 import { currentDate, type DataFrame, SqlSession } from "volley/sql";
 import { z } from "zod";
 import { warningsOf, warningWith } from "../kit/warnings.ts";
+import { CallLog } from "./durable-kit.ts";
 
 const root = mkdtempSync(join(tmpdir(), "volley-durable-"));
 const REUSED = expect.stringMatching(/reuses .* partitions in .* not compared.*new revision/);
@@ -51,18 +52,16 @@ describe("durable", () => {
   it("computes only the missing partitions, with the splits and the variables of the call", async () => {
     const path = newPath();
     let offset = 0;
-    const run = (context: VolleyContext) => {
-      const calls = context.longAccumulator();
-      const shifted = (id: number) => {
-        calls.add(1);
-        return id + offset;
-      };
-      return { calls, stored: context.range(0, 8).map(shifted).durable(path) };
+    const calls = new CallLog(newPath());
+    const shifted = (id: number) => {
+      calls.add();
+      return id + offset;
     };
-    await run(vc).stored;
+    const run = (context: VolleyContext) => context.range(0, 8).map(shifted).durable(path);
+    await run(vc);
     interrupt(path);
     const warnings = warningsOf(other);
-    const { calls, stored } = run(other);
+    const stored = run(other);
     offset = 100;
     expect(await (await stored).glom().collect()).toEqual([
       [0, 1],
@@ -70,7 +69,7 @@ describe("durable", () => {
       [4, 5],
       [6, 7],
     ]);
-    expect([Number(calls.value), warnings]).toEqual([2, [expect.stringContaining("reuses 3 of 4 partitions")]]);
+    expect([calls.value, warnings]).toEqual([8 + 2, [expect.stringContaining("reuses 3 of 4 partitions")]]);
   });
 
   it.each([
@@ -101,19 +100,18 @@ describe("durable", () => {
   it("keeps the finished partitions for the revision that its warning gives", async () => {
     const path = newPath();
     const warnings = warningsOf(vc);
-    const calls = vc.longAccumulator();
+    const calls = new CallLog(newPath());
     const ids = vc.range(0, 4, 1, 4);
     await ids.map((id) => id).durable(path);
     interrupt(path);
     const fixed = ids.map((id) => {
-      calls.add(1);
+      calls.add();
       return id + 10;
     });
     expect(await (await fixed.durable(path)).collect()).toEqual([10, 11, 12, 13]);
     const revision = /revision: "(\w+)"/.exec(String(warnings[0]))?.[1];
-    calls.reset();
     expect(await (await fixed.durable(path, { revision })).collect()).toEqual([0, 1, 12, 3]);
-    expect([calls.value, warnings.length]).toEqual([1, 1]);
+    expect([calls.value, warnings.length]).toEqual([4 + 1, 1]);
   });
 
   it("compares broadcasts, and the values with which a cache was filled", async () => {
@@ -226,13 +224,13 @@ describe("durable", () => {
   });
 
   it("tells a correction with the old size and modification time from a restored input", async () => {
-    const [input, path, calls] = [newPath(), newPath(), vc.longAccumulator()];
+    const [input, path, calls] = [newPath(), newPath(), new CallLog(newPath())];
     async function runWith(text: string) {
       writeFileSync(`${input}.new`, text);
       utimesSync(`${input}.new`, 1000, 1000);
       renameSync(`${input}.new`, input);
       const rows = vc.textFile(input, 1).map((line) => {
-        calls.add(1);
+        calls.add();
         return line;
       });
       return [await (await rows.durable(path, { revision: "v1" })).collect(), calls.value];
@@ -312,11 +310,10 @@ describe("durable", () => {
   });
 
   it("keeps the partitions of paid calls on a list, with other slots and another concurrency", async () => {
-    const path = newPath();
+    const [path, calls] = [newPath(), new CallLog(newPath())];
     const run = async (context: VolleyContext, concurrency: number) => {
-      const calls = context.longAccumulator();
       const call = async (id: number) => {
-        calls.add(1);
+        calls.add();
         return id;
       };
       const answers = context.parallelize([0, 1, 2, 3, 4, 5, 6, 7]).mapAsync(call, { concurrency, maxCalls: 100 });
@@ -324,7 +321,7 @@ describe("durable", () => {
     };
     expect(await run(vc, 8)).toEqual([28, 8]);
     interrupt(path);
-    expect(await run(other, 2)).toEqual([28, 2]);
+    expect(await run(other, 2)).toEqual([28, 8 + 2]);
   });
 
   it.each([false, true])("reports the bad records of reused rows, with a shuffle: %s", async (isShuffled) => {
@@ -465,17 +462,17 @@ describe("durable", () => {
     mkdirSync(input);
     for (const id of [0, 1, 2, 3])
       writeFileSync(join(input, `${id}.txt`), method === "csvFile" ? `id\n${id}\n` : `{"id":${id}}\n`);
+    const calls = new CallLog(newPath());
     const run = async (context: VolleyContext) => {
-      const calls = context.longAccumulator();
       const rows = context[method as "jsonFile"]<{ id: unknown }>(input).map(({ id }) => {
-        calls.add(1);
+        calls.add();
         return Number(id);
       });
       return [await (await rows.durable(path)).sum(), calls.value];
     };
     expect(await run(vc)).toEqual([6, 4]);
     interrupt(path);
-    expect(await run(other)).toEqual([6, 1]);
+    expect(await run(other)).toEqual([6, 4 + 1]);
   });
 
   it.each<[string, (pairs: RDD<[number, number]>, isChanged: boolean) => RDD<unknown>]>([

@@ -8,7 +8,7 @@ import { expect, it } from "vitest";
 const READERS: Readonly<Record<string, string>> = {
   "consensus/src/replica/storage/storage.ts":
     "a lower bound for the incarnation number, which increases regardless of the clock",
-  "driver/src/durable/durable.ts": "which earlier run a warning names",
+  "driver/src/durable/durable-target.ts": "which earlier run a warning names",
   "driver/src/net/read-tls.ts": "certificates are valid until a date",
   "driver/src/observe/job-log.ts": "how long jobs have run, as the log shows it",
   "driver/src/observe/observers.ts": "the times in the event log",

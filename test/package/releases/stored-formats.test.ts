@@ -124,7 +124,7 @@ describe("a newer format is FILE_UNSUPPORTED", () => {
   it("of a plan of durable", async () => {
     const directory = restored("bd6317e3.json.gz");
     for (const plan of globSync("durable-rdd/*/_plan", { cwd: directory, absolute: true }))
-      writeFileSync(plan, '{"format":"volley-durable/3"}');
+      writeFileSync(plan, '{"format":"volley-durable/4"}');
     await expect(programs.durableSquares(vc, directory)).rejects.toMatchObject(newer);
   });
 });

@@ -14,7 +14,8 @@ export interface DurableCode extends Fingerprint {
   readonly incomparable: string | undefined;
   /** Whether the rows come from a DataFrame. */
   readonly hasQuery: boolean;
-  /** The accumulators that receive bad records, in an order that is the same in every run. */
+  /** See `CodeFingerprint`. */
+  readonly accumulatorIds: readonly number[];
   readonly badRecordIds: readonly number[];
 }
 
@@ -44,7 +45,8 @@ export async function describeCode(root: RddNode, capture: JobCapture, parts: Fi
   const finished = await fingerprint.finish();
   const incomparable = incomparableRows(nodes) ?? fingerprint.lostCode;
   const hasQuery = nodes.some((node) => queryOf(node) !== undefined);
-  return { ...finished, incomparable, hasQuery, badRecordIds: [...fingerprint.badRecordIds] };
+  const accumulators = { accumulatorIds: [...fingerprint.accumulatorIds], badRecordIds: [...fingerprint.badRecordIds] };
+  return { ...finished, incomparable, hasQuery, ...accumulators };
 }
 
 function incomparableRows(nodes: readonly RddNode[]): string | undefined {

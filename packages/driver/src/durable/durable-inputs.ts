@@ -1,38 +1,31 @@
 /** Describes the files and the rows that an RDD reads, and how they are split. */
 
-import { createHash } from "node:crypto";
-import { stat } from "node:fs/promises";
+import { createHash, randomUUID } from "node:crypto";
 import type { ClassRegistry } from "@volley/engine/columnar/types.js";
 import { encodeValue } from "@volley/engine/columnar/values/value-codec.js";
 import { bindingsOf, factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
-import { systemPath } from "@volley/engine/lib/files/file-names.js";
+import { isHttpUrl } from "@volley/engine/lib/files/locations.js";
 import { listingsOf, queryOf } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
-import { errorCode } from "@volley/storage/local/file-store.js";
 import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
-import { hashOfFile } from "../fingerprint/loaded-code.js";
 import type { SourceStore } from "../sources/source-store.js";
 import { isSource, isStableSource } from "./durable-lineage.js";
 
 /** A presigned URL has another query in each run. */
 const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs"];
 
-/** The driver hashes this much local input in about a second. */
-const HASHED_BYTES_MAX = 2 ** 28;
-
 interface InputParts {
   readonly metadata: PlanMetadata;
   readonly sources: SourceStore;
   readonly classes: ClassRegistry;
   readonly applicationId: string;
+  /** Returns the splits of a stable source. */
+  splitsOf(source: RddNode): unknown;
 }
 
-/** Returns the name and the version of each input. They do not depend on the slots. Stable sources must be prepared. */
-export async function describeInputs(
-  nodes: readonly RddNode[],
-  parts: InputParts,
-): Promise<[name: string, version: string][]> {
+/** Finds the name and the version of each input. They do not depend on the slots. */
+export function describeInputs(nodes: readonly RddNode[], parts: InputParts): InputVersions {
   const inputs = new InputVersions(parts);
   const readers = nodes.filter((node) => isSource(node) || queryOf(node) !== undefined);
   for (const [index, node] of readers.entries()) inputs.addReader(node, index);
@@ -40,15 +33,14 @@ export async function describeInputs(
     if (parts.metadata.checkpoint(node) !== undefined) inputs.addCheckpointed(node);
   }
   for (const { files } of readers.flatMap(listingsOf)) inputs.addRepetitions(files);
-  await inputs.addLocalContents();
-  return inputs.list();
+  return inputs;
 }
 
 /** Collects what identifies each input. The version of an input is all of that, in the order in which it was added. */
-class InputVersions {
+export class InputVersions {
+  readonly localPathToSize = new Map<string, number>();
   readonly #parts: InputParts;
   readonly #nameToVersions = new Map<string, Set<string>>();
-  readonly #localPathToSize = new Map<string, number>();
 
   constructor(parts: InputParts) {
     this.#parts = parts;
@@ -58,13 +50,14 @@ class InputVersions {
     const name = `${index + 1} (${node.site.operator})`;
     const rows = describeRows(node, this.#parts);
     if (rows !== undefined) return this.#add(name, rows);
-    const splits = isStableSource(node) ? this.#parts.metadata.prepared(node) : queryOf(node)?.files;
+    const splits = isStableSource(node) ? this.#parts.splitsOf(node) : queryOf(node)?.files;
     for (const object of objectsIn(splits)) {
       const { path, version, size, fileLength = size, deletionVector, positionDeletes, equalityDeletes } = object;
       if (typeof path !== "string" || typeof fileLength !== "number") continue;
       // It matters which source reads a file, for example on which side of a join.
       this.#add(path, hashOfData([index, version, fileLength, deletionVector, positionDeletes, equalityDeletes]));
-      if (typeof version === "string" && !path.includes("://")) this.#localPathToSize.set(path, fileLength);
+      if (typeof version === "string" && !path.includes("://")) this.localPathToSize.set(path, fileLength);
+      if (hasAlwaysChanged({ path, version })) this.#add(path, randomUUID());
     }
     // Each split of a table has the table's columns.
     const columns: unknown = isStableSource(node) ? Object(splits)[0]?.columns : undefined;
@@ -92,15 +85,11 @@ class InputVersions {
     }
   }
 
-  async addLocalContents(): Promise<void> {
-    const isSmall = [...this.#localPathToSize.values()].reduce((sum, size) => sum + size, 0) <= HASHED_BYTES_MAX;
-    for (const path of this.#localPathToSize.keys()) this.#add(path, await identifyLocalFile(path, isSmall));
-  }
-
-  list(): [name: string, version: string][] {
+  /** `identify` returns the last part of the version of a local file. */
+  list(identify: (path: string) => string): [name: string, version: string][] {
     const inputs = Array.from(this.#nameToVersions, ([name, versions]): [string, string] => [
       name,
-      [...versions].join(),
+      [...versions, ...(this.localPathToSize.has(name) ? [identify(name)] : [])].join(),
     ]);
     return inputs.sort(([a], [b]) => (a < b ? -1 : 1));
   }
@@ -110,20 +99,9 @@ class InputVersions {
   }
 }
 
-/**
- * A corrected local file can have the size and the modification time of the earlier one. Its inode and its change time, which
- * no writer can set, always differ, but so do those of a copy that has been restored. Only the contents tell the two apart.
- */
-async function identifyLocalFile(path: string, readsContents: boolean): Promise<string> {
-  try {
-    if (readsContents) return (await hashOfFile(systemPath(path))).slice(0, 22);
-    const { ino, ctimeNs } = await stat(systemPath(path), { bigint: true });
-    return `${ino} ${ctimeNs}`;
-  } catch (error) {
-    // The task that reads such a file reports the error.
-    if (errorCode(error) !== undefined) return "";
-    throw error;
-  }
+/** The files of a table in a cloud store have no version either, but they are never replaced. */
+export function hasAlwaysChanged({ path, version }: { readonly path: string; readonly version?: unknown }): boolean {
+  return version === undefined && isHttpUrl(path);
 }
 
 /** Describes the rows or the splits that the program has given to a source. Returns undefined for any other source. */
@@ -139,18 +117,18 @@ function describeRows(node: RddNode, { sources, classes }: InputParts): string |
   return hash.digest("hex").slice(0, 16);
 }
 
-/** Returns a hash of the splits of a prepared RDD, and of how they form partitions. */
-export function describeSplits(nodes: readonly RddNode[], metadata: PlanMetadata): string {
+/** Returns a hash of the splits of a prepared RDD, and of how they form partitions, without the field `ignored`. */
+export function describeSplits(nodes: readonly RddNode[], metadata: PlanMetadata, ignored?: string): string {
   const sources = nodes.filter(isSource).map((node) => {
     return operatorOf(node).prepare === undefined ? metadata.numPartitions(node) : metadata.prepared(node);
   });
   const regrouping = nodes.filter((node) => factsOf(node).partitionsFrom === "regrouped");
-  return hashOfData([sources, regrouping.map((node) => [node.kind, metadata.numPartitions(node)])]);
+  return hashOfData([sources, regrouping.map((node) => [node.kind, metadata.numPartitions(node)])], ignored);
 }
 
-function hashOfData(data: unknown): string {
+export function hashOfData(data: unknown, ignored?: string): string {
   const text = JSON.stringify(data, (key, value: unknown) => {
-    if (IGNORED_FIELDS.includes(key)) return undefined;
+    if (IGNORED_FIELDS.includes(key) || key === ignored) return undefined;
     return typeof value === "bigint" ? String(value) : value;
   });
   return createHash("sha256").update(text).digest("hex").slice(0, 16);

@@ -1,5 +1,6 @@
 /** The lineage of an RDD as `durable` sees it, and whether partitions from two runs of it fit together. */
 
+import type { PieceReader } from "@volley/engine/compiler/file-pieces.js";
 import { parentsFirst } from "@volley/engine/compiler/lineage-traversal.js";
 import { factsOf, operatorOf } from "@volley/engine/compiler/operator-registry.js";
 import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
@@ -44,6 +45,35 @@ export function findObstacle(nodes: readonly RddNode[]): RddNode | undefined {
     }
   }
   return undefined;
+}
+
+/** Returns a node because of which a partition may depend on more than some pieces of files, such as on its index. */
+export function findIndexedNode(nodes: readonly RddNode[]): RddNode | undefined {
+  return nodes.find((node) => !pieceReaderOf(node) && !("lower" in operatorOf(node)) && !factsOf(node).ignoresIndex);
+}
+
+/** Returns the sources of a lineage without an obstacle, in the order of their partitions in a union. */
+export function sourcesInOrder(root: RddNode): RddNode[] {
+  const sources: RddNode[] = [];
+  const stack = [root];
+  for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
+    if (node.inputs.length === 0) sources.push(node);
+    stack.push(...node.inputs.toReversed());
+  }
+  return sources;
+}
+
+/**
+ * Whether the rows of a cached node have passed through functions. If an earlier action has filled the cache, no task of
+ * `durable` reports what those have read, and a copy of the lineage would call them again.
+ */
+export function hidesFunctions(cached: RddNode): boolean {
+  return lineageOf(cached).some((node) => factsOf(node).isRepeatable !== true);
+}
+
+export function pieceReaderOf(node: RddNode): PieceReader | undefined {
+  const operator = operatorOf(node);
+  return operator.shape === "source" ? operator.pieceReader?.(node.params) : undefined;
 }
 
 function keepsPartitionsApart(node: RddNode): boolean {

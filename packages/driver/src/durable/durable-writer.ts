@@ -1,15 +1,15 @@
-/** Runs the job of `durable`, and stores its partitions and their bad records in one directory. */
+/** Runs the job of `durable`, and stores its partitions and the notes on them in one directory. */
 
 import { isConditionError } from "@volley/engine/lib/warning-codes.js";
 import { saveDurableObjects } from "@volley/engine/operators/actions/save-objects.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
-import { mapBounded } from "@volley/storage/bounded-concurrency.js";
+import { DREW_RANDOM, READ_PARTITION_ID } from "@volley/engine/runtime/task/task-accumulators.js";
 import { CLOUD_REQUESTS_MAX } from "@volley/storage/cloud/cloud-store.js";
-import type { DurableContents, DurableDirectory } from "@volley/storage/commit/durable-directory.js";
+import type { DurableDirectory } from "@volley/storage/commit/durable-directory.js";
 import type { Actions } from "../job/actions.js";
 import type { JobRunner } from "../job/job-runner.js";
 import type { Driver } from "../runtime/driver.js";
-import type { BadRecordCounts } from "./bad-record-counts.js";
+import type { StoredCounts } from "./stored-counts.js";
 
 interface WriterParts {
   readonly driver: Driver;
@@ -23,11 +23,9 @@ export class DurableWriter {
   readonly #parts: WriterParts;
   readonly #request: Request;
   readonly #directory: DurableDirectory;
-  readonly #counts: BadRecordCounts;
-  /** The partitions whose tasks have run here, and so have updated the accumulators. Undefined stands for all. */
-  readonly #counted = new Set<number | undefined>();
+  readonly #counts: StoredCounts;
 
-  constructor(parts: WriterParts, request: Request, directory: DurableDirectory, counts: BadRecordCounts) {
+  constructor(parts: WriterParts, request: Request, directory: DurableDirectory, counts: StoredCounts) {
     this.#parts = parts;
     this.#request = request;
     this.#directory = directory;
@@ -38,40 +36,38 @@ export class DurableWriter {
   async writeWhole(): Promise<void> {
     const directory = this.#directory;
     const { runDirectory: path } = directory;
-    this.#parts.runner.watchAccumulators(this.#request.action, (updates) => {
-      this.#counted.add(undefined);
-      this.#counts.add(updates, undefined);
-    });
+    this.#parts.runner.watchAccumulators(this.#request.action, (updates) => this.#counts.add(updates, undefined));
     const sink = (temporary: string) => saveDurableObjects(temporary, directory.labelOf(path));
     await this.#parts.actions.saveOutput({ ...this.#request, path, sink });
-    await this.#storeBadRecords(undefined);
-    await directory.complete(true);
+    await this.#counts.store(directory, undefined);
   }
 
-  /** Publishes each partition as soon as its task is accepted. */
-  async writePartitions(partitions: readonly number[]): Promise<void> {
-    if (partitions.length > 0) await this.#computePartitions(partitions);
-    await this.#directory.complete(false);
-  }
-
-  async #computePartitions(partitions: readonly number[]): Promise<void> {
+  /** Publishes each partition as soon as its task is accepted. With `areAllByIndex`, none will serve other inputs. */
+  async writePartitions(partitions: readonly number[], areAllByIndex: boolean): Promise<void> {
     const { driver, runner, actions } = this.#parts;
     const directory = this.#directory;
     const failed = new AbortController();
     const signal = AbortSignal.any([failed.signal, this.#request.options?.signal ?? []].flat());
+    const byIndex = new Set(areAllByIndex ? partitions : []);
     const publish = async (partition: number, row: unknown) => {
       if (failed.signal.aborted) return;
-      await this.#storeBadRecords(partition);
+      if (byIndex.has(partition)) await directory.storeNote("by-index", partition, new Uint8Array(0));
+      await this.#counts.store(directory, partition);
       await directory.publish(partition, row);
     };
     // Each of these chains publishes one file at a time.
     const chains = Array.from({ length: CLOUD_REQUESTS_MAX }, () => Promise.resolve());
     const onResult = (partition: number, [row]: readonly unknown[]) => {
-      this.#counted.add(partition);
+      this.#counts.add([], partition);
       const published = (chains.shift() as Promise<void>).then(() => publish(partition, row));
       chains.push(published.catch((error: unknown) => failed.abort(error)));
     };
-    runner.watchAccumulators(this.#request.action, (updates, partition) => this.#counts.add(updates, partition));
+    runner.watchAccumulators(this.#request.action, (updates, partition) => {
+      // Without the option `seed`, no two runs draw the same numbers.
+      if (updates.some(([id]) => id === READ_PARTITION_ID || (id === DREW_RANDOM && driver.config.seed !== undefined)))
+        byIndex.add(partition);
+      this.#counts.add(updates, partition);
+    });
     await directory.openJob();
     const withdraw = driver.config.cluster?.files.allowOutput(directory.jobDirectory);
     const sink = saveDurableObjects(directory.jobDirectory, directory.labelOf(directory.path));
@@ -82,30 +78,16 @@ export class DurableWriter {
     await Promise.all(chains);
     const failure: unknown = failed.signal.reason ?? (job.status === "rejected" ? job.reason : undefined);
     if (failure === undefined) return;
-    await this.cleanUp(directory.closeJob());
+    await cleanUp(driver, directory, directory.closeJob());
     // Some warnings are known only when the job ends, and a rerun that reused its rows would not find them again.
     if (isConditionError(failure)) await directory.withdraw(new Set(partitions));
     throw failure;
   }
+}
 
-  async #storeBadRecords(partition: number | undefined): Promise<void> {
-    const bytes = this.#counts.take(partition);
-    if (bytes !== undefined) await this.#directory.storeBadRecords(partition, bytes);
-  }
-
-  /** Reports the bad records of the partitions that other runs have computed. */
-  async restoreBadRecords({ withBadRecords }: DurableContents): Promise<void> {
-    const reused = withBadRecords.filter((partition) => !this.#counted.has(partition));
-    await mapBounded(reused, CLOUD_REQUESTS_MAX, async (partition) => {
-      this.#counts.restore(await this.#directory.readBadRecords(partition));
-    });
-  }
-
-  /** Temporary files do no harm, and the run that completes the directory removes them. */
-  async cleanUp(removal: Promise<void>): Promise<void> {
-    await removal.catch((error: Error) => {
-      const message = `cannot remove the temporary files in ${this.#directory.path}: ${error.message}`;
-      this.#parts.driver.warn("CLEANUP_FAILED", message);
-    });
-  }
+/** Temporary files do no harm, and the run that completes the directory removes them. */
+export async function cleanUp(driver: Driver, directory: DurableDirectory, removal: Promise<void>): Promise<void> {
+  await removal.catch((error: Error) => {
+    driver.warn("CLEANUP_FAILED", `cannot remove the temporary files in ${directory.path}: ${error.message}`);
+  });
 }

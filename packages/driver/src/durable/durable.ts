@@ -2,50 +2,40 @@
  * Implements `RDD.durable`: finds the directory for this code and these inputs, and computes what it lacks.
  *
  * The risk is that a partition has other rows in the next run. Before changing when single partitions are kept
- * (durable-lineage.ts), run the reruns of the program fuzzer.
+ * (durable-lineage.ts), run the reruns of the program fuzzer, and durable-model.test.ts.
  */
 
-import { randomBytes } from "node:crypto";
-import type { PlanMetadata } from "@volley/engine/compiler/plan-metadata.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import type { Parallelism } from "@volley/engine/lib/files/default-splits.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
 import { count } from "@volley/engine/operators/actions/count.js";
 import { durableFile } from "@volley/engine/operators/sources/files.js";
-import type { ParallelizeParams } from "@volley/engine/operators/sources/parallelize.js";
 import type { DurableRequest, JobRequest, LineageServices } from "@volley/engine/rdd/rdd-context.js";
-import { type DurableContents, type DurableDirectory, DurableStore } from "@volley/storage/commit/durable-directory.js";
+import { type DurableContents, DurableStore } from "@volley/storage/commit/durable-directory.js";
 import type { DriverFileSystem } from "@volley/storage/driver-file-system.js";
 import type { FingerprintParts } from "../fingerprint/code-fingerprint.js";
 import type { Actions } from "../job/actions.js";
 import type { JobCapture } from "../job/job-capture.js";
 import type { JobRunner } from "../job/job-runner.js";
 import type { SourceStore } from "../sources/source-store.js";
+import type { MetadataStore } from "../stored/metadata-store.js";
 import type { StoredResults } from "../stored/stored-results.js";
-import { BadRecordCounts } from "./bad-record-counts.js";
 import { type DurableCode, describeCode } from "./durable-code.js";
-import { describeInputs, describeSplits } from "./durable-inputs.js";
-import { findObstacle, isStableSource, lineageOf, paramsFor } from "./durable-lineage.js";
-import { areEqualPlans, type DurablePlan, isNewerPlan, PLAN_FORMAT, parsePlan, QUERY_FORMAT } from "./durable-plan.js";
-import { DurableWriter } from "./durable-writer.js";
-import { explainRecomputation } from "./earlier-runs.js";
+import { findObstacle, hidesFunctions, lineageOf } from "./durable-lineage.js";
+import { type Target, TargetFinder } from "./durable-target.js";
+import { cleanUp, DurableWriter } from "./durable-writer.js";
+import { StoredCounts } from "./stored-counts.js";
+import { type Location, StoredPartitions } from "./stored-partitions.js";
 
 export interface DurableParts extends FingerprintParts {
   readonly lineage: LineageServices;
-  readonly metadata: PlanMetadata;
+  readonly metadata: MetadataStore;
   readonly stored: StoredResults<JobCapture>;
   readonly sources: SourceStore;
   readonly runner: JobRunner;
   readonly actions: Actions;
   readonly fileSystem: DriverFileSystem;
   readonly parallelism: Parallelism;
-}
-
-/** The directory for this run's rows, and the node to compute, which has the partitions of the first run. */
-interface Target {
-  readonly directory: DurableDirectory;
-  readonly contents: DurableContents;
-  readonly root: RddNode;
 }
 
 /** Captures the RDD's variables before it returns. Resolves with the node that reads the directory. */
@@ -56,17 +46,20 @@ export function makeDurable(parts: DurableParts, request: DurableRequest): Promi
 class DurableRun {
   readonly #parts: DurableParts;
   readonly #store: DurableStore;
+  readonly #stored: StoredPartitions;
   readonly #revision: string | undefined;
   /** Its jobs share one capture. */
   readonly #request: JobRequest & { readonly action: object };
   readonly #nodes: readonly RddNode[];
   /** The node because of which the RDD is stored whole, if there is one. */
   readonly #obstacle: RddNode | undefined;
+  readonly #opaqueCache: RddNode | undefined;
 
   constructor(parts: DurableParts, { node, site, options, path, revision }: DurableRequest) {
     const { metadata, stored } = parts;
     this.#parts = parts;
     this.#store = new DurableStore(parts.fileSystem.directory(path).path, parts.driver.stores);
+    this.#stored = new StoredPartitions(this.#store);
     this.#revision = revision;
     // The sink is replaced when the directory is known.
     this.#request = { node, site, options, sink: count(), action: {} };
@@ -79,137 +72,110 @@ class DurableRun {
     const hasClasses = (at: RddNode) => originsOf(at).some((origin) => origin?.capture.classEnvelopeIds.length);
     const cannotBeCopied = (at: RddNode) => metadata.checkpoint(at) !== undefined || hasClasses(at);
     this.#obstacle = findObstacle(this.#nodes) ?? this.#nodes.find(cannotBeCopied);
+    const isOpaque = (at: RddNode) => stored.records.of(at).origin !== undefined && hidesFunctions(at);
+    this.#opaqueCache = this.#obstacle === undefined ? this.#nodes.find(isOpaque) : undefined;
   }
 
   async run(): Promise<RddNode> {
     const parts = this.#parts;
-    const { site, node: origin, options } = this.#request;
-    const { capture, code } = await parts.runner.capture(this.#request, async (captured) => ({
+    const request = this.#request;
+    const { site, node: origin, options } = request;
+
+    const { capture, code } = await parts.runner.capture(request, async (captured) => ({
       capture: captured,
       code: await describeCode(origin, captured, parts),
     }));
-    const { directory, contents, root } = await this.#findTarget(capture, code);
-    const total = this.#obstacle === undefined ? parts.metadata.numPartitions(root) : undefined;
-    const missingIn = ({ partitions }: DurableContents) =>
-      Array.from({ length: total ?? 0 }, (_, index) => index).filter((index) => !partitions.has(index));
-    const rowsIn = (found: DurableContents) => (missingIn(found).length === 0 ? found.completed : undefined);
-    const missing = missingIn(contents);
-    this.#report(directory, contents, total, missing.length);
+    const counts = new StoredCounts(code, parts.closures, [...capture.roots.classToRoot.keys()]);
+    const target = await new TargetFinder(parts, {
+      request,
+      store: this.#store,
+      stored: this.#stored,
+      capture,
+      code,
+      accumulators: counts.accumulators,
+      revision: this.#revision,
+      isWhole: this.#obstacle !== undefined,
+      opaqueCache: this.#opaqueCache,
+    }).find();
+    const { directory, total } = target;
+    const { contents, locations } = await this.#computeMissing(target, counts, code);
 
-    const counts = new BadRecordCounts(code.badRecordIds, parts.closures);
-    const writer = new DurableWriter(parts, { ...this.#request, node: root }, directory, counts);
-    let latest = contents;
-    let failure: unknown;
-    if (rowsIn(contents) === undefined) {
-      await (total === undefined ? writer.writeWhole() : writer.writePartitions(missing)).catch((error: unknown) => {
-        // A driver that completes the directory removes the temporary files of the others.
-        if (!VolleyError.is(error, "OUTPUT_FAILED")) throw error;
-        failure = error;
-      });
-      latest = await directory.read().catch((error: unknown) => Promise.reject(failure ?? error));
-    }
-    const rows = rowsIn(latest);
-    if (rows === undefined) throw failure ?? directory.damaged("some of its files were removed while it was written");
-    await writer.restoreBadRecords(latest);
-    if (latest !== contents || latest.hasLeftovers) await writer.cleanUp(directory.removeLeftovers(rows));
-    const stored = durableFile(parts.lineage.nodeFactoryAt(site), rows, directory.labelOf(rows), origin);
+    const problem = await counts.restore(locations);
+    if (problem !== undefined)
+      parts.driver.warn(
+        "COUNTS_NOT_RESTORED",
+        `an accumulator lacks what the partitions that ${site} reuses have added, because ${problem}. To compute the rows again, pass a new revision`,
+      );
+    const rows = contents.completed as string;
+    if (contents !== target.contents || contents.hasLeftovers)
+      await cleanUp(parts.driver, directory, directory.removeLeftovers(rows));
+    const paths = [...locations.values()].map((at) => at.directory.pathOf(at.partition ?? 0));
+    const isScattered = locations.values().some((at) => at.directory !== directory);
+    const listed = isScattered ? await parts.fileSystem.describeFiles(paths, [this.#store.path]) : undefined;
+    const stored = durableFile(parts.lineage.nodeFactoryAt(site), rows, listed, origin);
     const found = await parts.actions.numPartitions({ node: stored, site, options });
     if (found !== (total ?? found)) throw directory.damaged(`it has ${found} partitions instead of ${total}`);
     return stored;
   }
 
-  /** Finds the directory whose plan equals this run's, or creates one. */
-  async #findTarget(capture: JobCapture, code: DurableCode): Promise<Target> {
-    const { slots, executors } = this.#parts.parallelism;
-    const { node } = this.#request;
-    const names = await this.#store.names();
-    const unique = code.incomparable === undefined ? "" : `-${randomBytes(4).toString("hex")}`;
-    const own: DurablePlan = {
-      format: PLAN_FORMAT,
-      createdAt: Date.now(),
-      revision: this.#revision ?? code.hash + unique,
-      code: code.parts.map(({ key, hint }) => [key, hint]),
-      queryFormat: QUERY_FORMAT,
-      parallelism: slots,
-      executors,
-      ...(await this.#describe(node)),
-    };
-    // Directories of the same revision and inputs differ in their splits.
-    for (let index = 0; ;) {
-      const directory = this.#store.directoryFor(own.revision, JSON.stringify(own.inputs), index);
-      const contents = await directory.read();
-      if (contents.plan === undefined) {
-        await this.#explainNewDirectory(directory.mostSimilarFirst(names), own, code);
-        if (!(await directory.createPlan(JSON.stringify(own)))) continue;
-        return { directory, contents, root: node };
-      }
-      if (isNewerPlan(contents.plan)) throw directory.newer();
-      const stored = parsePlan(contents.plan);
-      if (stored === undefined) throw directory.damaged("its _plan is not valid");
-      const first = { slots: stored.parallelism, executors: stored.executors };
-      const isResplit = this.#obstacle === undefined && (first.slots !== slots || first.executors !== executors);
-      const root = isResplit ? this.#copyLineage(first, capture) : node;
-      const plan = isResplit ? { ...own, ...(await this.#describe(root)) } : own;
-      if (areEqualPlans(stored, plan)) return { directory, contents, root };
-      index++;
+  /** Returns the contents of the complete directory, and where each partition is. */
+  async #computeMissing(target: Target, counts: StoredCounts, code: DurableCode) {
+    const { directory, total } = target;
+    let { contents } = target;
+    let locations = await this.#locate(target, contents);
+    this.#report(target, [...locations.values()], code);
+    const isComplete = () => contents.completed !== undefined && locations.size === (total ?? 1);
+    if (isComplete()) return { contents, locations };
+
+    const missing = Array.from({ length: total ?? 0 }, (_, index) => index).filter((index) => !locations.has(index));
+    const writer = () => new DurableWriter(this.#parts, { ...this.#request, node: target.root() }, directory, counts);
+    let failure: unknown;
+    try {
+      if (total === undefined) await writer().writeWhole();
+      else if (missing.length > 0) await writer().writePartitions(missing, this.#opaqueCache !== undefined);
+      await directory.complete(total === undefined);
+    } catch (error) {
+      // A driver that completes the directory removes the temporary files of the others.
+      if (!VolleyError.is(error, "OUTPUT_FAILED")) throw error;
+      failure = error;
     }
+    contents = await directory.read().catch((error: unknown) => Promise.reject(failure ?? error));
+    locations = await this.#locate(target, contents);
+    if (isComplete()) return { contents, locations };
+    throw failure ?? directory.damaged("some of its files were removed while it was written");
   }
 
-  /** Returns the RDD as a program with this default parallelism would have built it. */
-  #copyLineage(parallelism: Parallelism, capture: JobCapture): RddNode {
-    const { lineage, sources } = this.#parts;
-    const nodeToCopy = new Map<RddNode, RddNode>();
-    for (const node of this.#nodes) {
-      const inputs = node.inputs.map((input) => nodeToCopy.get(input) as RddNode);
-      const params = paramsFor(node, parallelism) ?? node.params;
-      const copy = lineage.nodeFactoryAt(node.site)(node.kind, inputs, params);
-      if (node.kind === "parallelize")
-        sources.copy(copy.id, [...sources.rowsOf(node.id)], (params as ParallelizeParams).numSlices, node.site);
-      nodeToCopy.set(node, copy);
-    }
-    capture.includeCopy(this.#request.node, nodeToCopy);
-    return nodeToCopy.get(this.#request.node) as RddNode;
+  /** An RDD that is stored whole has one location, under the key undefined. */
+  async #locate(
+    { plan, directory, total }: Target,
+    parts: DurableContents,
+  ): Promise<Map<number | undefined, Location>> {
+    if (total !== undefined) return this.#stored.locate(plan, directory, parts, total);
+    const whole = { directory, parts, partition: undefined, accumulators: plan.accumulators };
+    return new Map(parts.completed === undefined ? [] : [[undefined, whole]]);
   }
 
-  /** Prepares only the sources of an RDD that is stored whole, because preparing a sort would already run its input. */
-  async #describe(root: RddNode): Promise<Pick<DurablePlan, "inputs" | "splits">> {
-    const { runner, metadata, sources, closures, driver } = this.#parts;
-    const nodes = lineageOf(root);
-    const isWhole = this.#obstacle !== undefined;
-    for (const node of isWhole ? nodes.filter(isStableSource) : [root])
-      await runner.numPartitions({ ...this.#request, node });
-    const { applicationId } = driver.config;
-    const inputs = await describeInputs(nodes, { metadata, sources, classes: closures.classes, applicationId });
-    return isWhole ? { inputs } : { inputs, splits: describeSplits(nodes, metadata) };
-  }
-
-  async #explainNewDirectory(others: readonly string[], plan: DurablePlan, code: DurableCode): Promise<void> {
+  #report({ directory, total, why }: Target, reused: readonly Location[], code: DurableCode): void {
     const { site } = this.#request;
-    const reason = await explainRecomputation(this.#store, others, plan, code);
-    if (reason !== undefined)
-      this.#parts.driver.warn(
-        "RESULTS_NOT_REUSED",
-        `${site} computes all rows again instead of using those in ${this.#store.path}, because ${reason}`,
-      );
-    else if (code.incomparable !== undefined && this.#revision === undefined)
-      this.#parts.driver.warn(
-        "RESULTS_NOT_REUSED",
-        `a rerun will not use the rows of ${site}, because Volley cannot compare ${code.incomparable}. Pass the option revision, and change it whenever the code or those rows change`,
-      );
-  }
-
-  #report({ path }: DurableDirectory, contents: DurableContents, total: number | undefined, missing: number): void {
-    const { site } = this.#request;
-    const isReused = total === undefined ? contents.completed !== undefined : missing < total;
-    const count = total === undefined ? "all" : `${total - missing} of ${total}`;
-    const reuse = `${site} reuses ${count} partitions in ${path}`;
-    if (isReused && this.#revision === undefined)
+    const count = total === undefined ? "all" : `${reused.length} of ${total}`;
+    const reuse = `${site} reuses ${count} partitions in ${directory.path}`;
+    const cause = why ?? "no earlier run has finished them, or their rows have been removed";
+    const others =
+      reused.length > 0 && reused.length < (total ?? 0) ? `. It computes the others, because ${cause}` : "";
+    const warn = (caveat: string) =>
       this.#parts.driver.warn(
         "RESULTS_REUSED",
-        `${reuse} from an earlier run. Files and services that your functions read are not compared. To compute the rows again, pass a new revision`,
+        `${reuse} from an earlier run${others}. ${caveat}. To compute the rows again, pass a new revision`,
       );
-    else if (isReused || total !== undefined) this.#log(reuse);
-    else this.#log(`${site} reuses nothing in ${path}. It stores the RDD whole, because of ${this.#obstacle?.site}`);
+    if (reused.length > 0 && this.#revision === undefined)
+      warn("Files and services that your functions read are not compared");
+    else if (reused.some((at) => at.directory !== directory && at.fingerprint !== code.hash))
+      warn("The code or its values have changed since some of them were computed, but the revision has not");
+    else if (reused.length > 0 || total !== undefined) this.#log(reuse + others);
+    else
+      this.#log(
+        `${site} reuses nothing in ${directory.path}. It stores the RDD whole, because of ${this.#obstacle?.site}`,
+      );
   }
 
   #log(message: string): void {

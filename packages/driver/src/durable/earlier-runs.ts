@@ -1,5 +1,6 @@
 /** Explains why `durable` does not use the rows that earlier runs have stored under its path. */
 
+import type { RddNode } from "@volley/engine/lineage/node.js";
 import type { DurableStore } from "@volley/storage/commit/durable-directory.js";
 import type { DurableCode } from "./durable-code.js";
 import { changedCodeIndex, changedInput, type DurablePlan, parsePlan } from "./durable-plan.js";
@@ -9,19 +10,23 @@ const PLANS_MAX = 32;
 
 /**
  * Returns the first difference from the most similar run that has stored rows, and what to do about it. `names` are the
- * other directories of the store, the most similar first.
+ * other directories of the store, the most similar first. If files have changed, `why` or `obstacle` says why no rows are kept.
  */
 export async function explainRecomputation(
   store: DurableStore,
   names: readonly string[],
   current: DurablePlan,
   code: DurableCode,
+  { why, obstacle }: { readonly why: string | undefined; readonly obstacle: RddNode | undefined },
 ): Promise<string | undefined> {
   const plans: DurablePlan[] = [];
   for (const name of names.slice(0, PLANS_MAX)) {
-    const { plan, partitions, completed } = await store.directory(name).read();
-    const parsed = plan === undefined ? undefined : parsePlan(plan);
-    if (parsed !== undefined && (partitions.size > 0 || completed !== undefined)) plans.push(parsed);
+    const directory = store.directory(name);
+    // A lifecycle rule removes the plan of a directory before its rows.
+    const plan = parsePlan((await directory.readPlan()) ?? "");
+    if (plan === undefined) continue;
+    const { partitions, completed } = await directory.read();
+    if (partitions.size > 0 || completed !== undefined) plans.push(plan);
   }
   plans.sort((a, b) => b.createdAt - a.createdAt);
   const earlier = plans.find((plan) => changedInput(plan, current) === undefined) ?? plans[0];
@@ -31,8 +36,9 @@ export async function explainRecomputation(
       : undefined;
   const input = changedInput(earlier, current);
   const revision = JSON.stringify(earlier.revision);
+  const ofAll = input && obstacle && `${input}, and the rows of ${obstacle.site} serve only identical inputs`;
   if (earlier.revision === current.revision)
-    return `${input ?? "the input is split into other partitions"}. The earlier rows, of the revision ${revision}, stay where they are`;
+    return `${why ?? ofAll ?? input ?? "the input is split into other partitions"}. The earlier rows, of the revision ${revision}, stay where they are`;
   const difference = changedCode(earlier, current, code);
   if (input !== undefined)
     return `${difference}, and ${input}. The earlier rows, of the revision ${revision}, stay where they are`;

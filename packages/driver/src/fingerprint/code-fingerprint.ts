@@ -47,7 +47,9 @@ export interface Fingerprint {
 }
 
 export class CodeFingerprint implements HashContext {
-  /** The accumulators that receive bad records, in an order that is the same in every run. */
+  /** The accumulators, in an order that is the same in every run. */
+  readonly accumulatorIds = new Set<number>();
+  /** Those that receive bad records. The counts of `durable`'s format 2 refer to this order. */
   readonly badRecordIds = new Set<number>();
   /** Names some code or value that could not be read, and so cannot be compared. */
   lostCode: string | undefined;
@@ -162,6 +164,10 @@ export class CodeFingerprint implements HashContext {
     const bytes = this.#parts.driver.getBlock({ kind: "broadcast", broadcastId });
     if (bytes === undefined) this.lostCode = "a broadcast that has been destroyed";
     return bytes ?? new Uint8Array(0);
+  }
+
+  onAccumulator(id: number): void {
+    this.accumulatorIds.add(id);
   }
 
   onBadRecords(accumulatorId: number): void {

@@ -28,6 +28,8 @@ export interface HashContext {
   broadcast(id: number): string;
   /** Returns the bytes of a large value that is stored beside its envelope. */
   block(id: number): Uint8Array;
+  /** Called for each accumulator. */
+  onAccumulator(id: number): void;
   /** Called for each accumulator that the option `badRecords` of a reader adds to. */
   onBadRecords(accumulatorId: number): void;
   /** Returns a text for a captured string, or for the name of a known value, that does not depend on the application. */
@@ -101,6 +103,7 @@ class RootHash {
 
   #contentsOfHandle([type, ...keys]: readonly string[], slots: readonly NodeValue[]): readonly NodeValue[] {
     if (type === "broadcast") return [type, this.#context.broadcast(Number(slots[keys.indexOf("id")]))];
+    if (type === "accumulator") this.#context.onAccumulator(Number(slots[keys.indexOf("id")]));
     return [type, ...slots.filter((_, index) => keys[index] !== "id")];
   }
 

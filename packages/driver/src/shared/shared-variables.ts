@@ -162,17 +162,24 @@ export class SharedVariables {
     return { type: "accumulator", data: { id, zero } };
   }
 
+  /** Returns the class and the name of an accumulator that is in use. */
+  describeAccumulator(id: number): string {
+    const accumulator = this.#accumulators.get(id)?.deref();
+    return accumulator === undefined ? "" : nameOf(accumulator);
+  }
+
   readonly #zeros = new WeakSet<object>();
 
   /**
-   * Merges the accumulator updates of an accepted task, and returns those that counted. A cached partition or a map
+   * Merges the accumulator updates of an accepted task, and returns its marks and those that counted. A cached partition or a map
    * output counts only the first time that it is computed, and any other partition once per action.
    */
   merge(
     bytes: Uint8Array,
     { mapOutput, isUncounted, countedInAction = new Set() }: UpdateSource = {},
   ): AccumulatorUpdate[] {
-    const updates = (decodeRows(bytes, this.#classes) as AccumulatorUpdate[]).flatMap((update) => {
+    const reported = decodeRows(bytes, this.#classes) as AccumulatorUpdate[];
+    const updates = reported.flatMap((update) => {
       const [id, , block] = update;
       const accumulator = this.#accumulators.get(id)?.deref();
       const stored = block ?? mapOutput;
@@ -180,7 +187,7 @@ export class SharedVariables {
       const isNew = stored === undefined ? isUncounted !== true : this.#counted.get(accumulator)?.has(stored) !== true;
       return isNew ? [{ update, accumulator, stored }] : [];
     });
-    const merged: AccumulatorUpdate[] = [];
+    const merged = reported.filter(([id]) => id < 0);
     for (const { update, accumulator, stored } of updates) {
       const [id, fields, , repeated] = update;
       if (stored !== undefined)
@@ -218,9 +225,13 @@ function mergeInto(accumulator: AnyAccumulator, update: object): void {
   } catch (cause) {
     if (VolleyError.is(cause)) throw cause;
     const thrown = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
-    const named = `${accumulator.constructor.name}${accumulator.name === undefined ? "" : ` ${JSON.stringify(accumulator.name)}`}`;
+    const named = nameOf(accumulator);
     throw new VolleyError("USER_FUNCTION_FAILED", `merge of the accumulator ${named} threw ${thrown}`, { cause });
   }
+}
+
+function nameOf({ constructor, name }: AnyAccumulator): string {
+  return name === undefined ? constructor.name : `${constructor.name} ${JSON.stringify(name)}`;
 }
 
 /**

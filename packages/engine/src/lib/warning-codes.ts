@@ -70,6 +70,7 @@ export const WARNINGS = {
   REPLICA_STATE_DIFFERS: { kind: "error", doc: "New code reaches another state from a replica's log. Raise the `version` of the state machine, and keep the old rules for older commands." },
   LIBRARY_RESULT: { kind: "error", doc: "A library that is built on `volley/extend` has found that its result is wrong. See the documentation of that library." },
   RESULTS_REUSED: { kind: "advice", doc: "`durable` or `memoize` reuses results of an earlier run. If a file or a service has changed, pass a new revision or path." },
+  COUNTS_NOT_RESTORED: { kind: "loss", doc: "An accumulator lacks what the partitions that `durable` reuses have added. To count them, pass a new revision or path." },
   RESULTS_NOT_REUSED: { kind: "advice", doc: "`durable` or `refresh` cannot use earlier results, and computes all rows. The message names the cause." },
   PACKAGE_NOT_CHECKED: { kind: "advice", doc: "Volley cannot see whether the driver configures a package. Use `vc.setup`, or list it in `unconfiguredPackages`." },
   SHARED_MEMORY_COPIED: { kind: "advice", doc: "Tasks get a copy of a `SharedArrayBuffer`. Use an accumulator, or return the results as rows." },

@@ -127,8 +127,10 @@ export abstract class Persistence<T> extends RddBase {
   /**
    * Stores the rows in the directory `path`, and resolves with an RDD that reads them, with the same partitions and column
    * types. If an earlier run with the same code and the same inputs has stored some or all of them there, only the rest is
-   * computed. Otherwise all rows are computed again, after a warning that names the first difference and the earlier
-   * revision. Rows follow the rules of `saveAsObjectFile`, and Volley never removes any. Not in Spark.
+   * computed. If files have changed, and only steps such as `map` and `filter` follow their readers, the rows of the other
+   * files are kept. Otherwise all rows are computed again, after a warning that names the first difference and the earlier
+   * revision. Accumulators also get what the reused partitions added. Rows follow the rules of `saveAsObjectFile`, and Volley
+   * never removes any. Not in Spark.
    *
    * `revision` identifies the code, and defaults to a fingerprint of what executors receive. Single partitions are kept if
    * the RDD comes from files, tables, `range`, `parallelize` or other durable RDDs without a shuffle. Any other RDD is

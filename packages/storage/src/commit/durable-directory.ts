@@ -4,11 +4,15 @@
  *
  * `_plan` comes first and `_SUCCESS` last. Between them, either each partition is published as soon as its task is
  * accepted, or an ordinary save writes all of them to a subdirectory of its own, which `_SUCCESS` then names.
+ *
+ * The names of the directories end in rising numbers. A plan may name partitions in directories with lower numbers, so the
+ * name of a removed directory is not used again while such a plan exists.
  */
 
 import { createHash } from "node:crypto";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { isRemote } from "@volley/engine/lib/files/locations.js";
+import { partName } from "@volley/engine/runtime/text/text-output.js";
 import { mapBounded } from "../bounded-concurrency.js";
 import { CLOUD_REQUESTS_MAX } from "../cloud/cloud-store.js";
 import { abortUpload, completeUpload, JOB_OPEN, listOpenUploads, readUpload, SAVE_STATE } from "../cloud/uploads.js";
@@ -26,20 +30,30 @@ import { partFile } from "./save-output.js";
 const PART = /^part-(\d{5,})$/;
 /** A subdirectory with all partitions. */
 const RUN = /^run-[a-z0-9]+$/;
-/** What the tasks of a partition, or of all, have reported of bad records. It is created before the rows appear. */
-const BAD_RECORDS = /^_bad-records-(\d+|all)$/;
+/** A note on a partition, or on all. It is created before the rows appear. */
+const NOTE = /^_(counts|by-index|bad-records)-(\d+|all)$/;
 /** Format 1 had such an object for each version of the functions. */
 const FUNCTIONS = /^_functions-[0-9a-f]+$/;
-/** Captures the hashes of the revision and of the inputs. A number follows. */
-const DIRECTORY = /^rows-([0-9a-f]{12})-([0-9a-f]{12})-\d+$/;
+/** Captures the hashes of the revision and of the inputs, and the directory's number. */
+const DIRECTORY = /^rows-([0-9a-f]{12})-([0-9a-f]{12})-(\d+)$/;
 
-export interface DurableContents {
-  /** The contents of `_plan`, or undefined if the directory is new. */
-  readonly plan: string | undefined;
+/**
+ * - `counts`: what the tasks have added to accumulators.
+ * - `by-index`: an empty object, which says that the rows depend on the index of their partition.
+ * - `bad-records`: the counts of format 2, which had only those of the option `badRecords`.
+ */
+export type Note = "counts" | "by-index" | "bad-records";
+
+export interface PublishedParts {
   /** The partitions that have been published singly. */
   readonly partitions: ReadonlySet<number>;
-  /** The partitions that had bad records. Undefined stands for an RDD that is stored whole. */
-  readonly withBadRecords: readonly (number | undefined)[];
+  /** `partition` is undefined for an RDD that is stored whole, here and in the other methods for notes. */
+  hasNote(note: Note, partition: number | undefined): boolean;
+}
+
+export interface DurableContents extends PublishedParts {
+  /** The contents of `_plan`, or undefined if the directory is new. */
+  readonly plan: string | undefined;
   /** The directory that has the rows, if `_SUCCESS` exists. */
   readonly completed: string | undefined;
   /** Whether some run has left temporary files. */
@@ -57,7 +71,7 @@ export class DurableStore {
     this.#stores = stores;
   }
 
-  /** Lists the directories. Rejects with OUTPUT_EXISTS if there is anything that `durable` did not write. */
+  /** Lists the directories, the newest first. Rejects with OUTPUT_EXISTS if there is anything that `durable` did not write. */
   async names(): Promise<string[]> {
     const { path } = this;
     const listing = isRemote(path) ? new CloudListing(this.#stores.cloud) : localFileStore;
@@ -69,7 +83,7 @@ export class DurableStore {
     const isOfFirstFormat = (name: string) => hasFirstFormat && (isOwn(name) || FUNCTIONS.test(name));
     const foreign = names.find((name) => !DIRECTORY.test(name) && !isOfFirstFormat(name));
     if (foreign !== undefined) throw conflict(path, `it has ${foreign}, which durable did not write`);
-    return names.filter((name) => DIRECTORY.test(name));
+    return names.filter((name) => DIRECTORY.test(name)).sort((a, b) => numberOf(b) - numberOf(a));
   }
 
   /** Whether the path has rows of format 1, which had no directories for revisions. They are never read. */
@@ -81,17 +95,22 @@ export class DurableStore {
   directory(name: string): DurableDirectory {
     return new DurableDirectory(this.path, name, this.#stores);
   }
+}
 
-  /** `index` tells apart the directories of the same revision and inputs. */
-  directoryFor(revision: string, inputs: string, index: number): DurableDirectory {
-    const hashOf = (text: string) => createHash("sha256").update(text).digest("hex").slice(0, 12);
-    return this.directory(`rows-${hashOf(revision)}-${hashOf(inputs)}-${index}`);
-  }
+/** Returns the start of the names of a revision's directories. With `inputs`, only their number is missing. */
+export function namePrefix(revision: string, inputs?: string): string {
+  const hashOf = (text: string) => createHash("sha256").update(text).digest("hex").slice(0, 12);
+  return `rows-${hashOf(revision)}-${inputs === undefined ? "" : `${hashOf(inputs)}-`}`;
+}
+
+/** Returns the number of a directory, or -1 for none. */
+export function numberOf(name = ""): number {
+  return Number(DIRECTORY.exec(name)?.[3] ?? -1);
 }
 
 export class DurableDirectory {
   readonly path: string;
-  readonly #name: string;
+  readonly name: string;
   /** Where the tasks of this run write single partitions. */
   readonly jobDirectory: string;
   /** Where this run saves an RDD that is stored whole. */
@@ -103,7 +122,7 @@ export class DurableDirectory {
     const path = `${parent}/${name}`;
     const tag = newJobTag();
     this.path = path;
-    this.#name = name;
+    this.name = name;
     this.jobDirectory = `${path}/${SAVE_STATE}/durable-${tag}`;
     this.runDirectory = `${path}/run-${tag}`;
     this.#stores = stores;
@@ -113,19 +132,30 @@ export class DurableDirectory {
   /** Rejects with OUTPUT_EXISTS if the directory has anything that `durable` did not write. */
   async read(): Promise<DurableContents> {
     const names = await visibleNames(this.#store, this.path);
-    const plan = names.length === 0 ? undefined : await this.#readText(PLAN_NAME);
+    const plan = names.length === 0 ? undefined : await this.readPlan();
     const foreign = names.find((name) => plan === undefined || !isOwn(name));
     if (foreign !== undefined) throw conflict(this.path, `it has ${foreign}, which durable did not write`);
     const success = names.includes(SUCCESS_NAME) ? await this.#readText(SUCCESS_NAME) : undefined;
-    const captured = (pattern: RegExp) => names.flatMap((name) => pattern.exec(name)?.[1] ?? []);
     const directoryOf = (name: string) => (RUN.test(name) ? `${this.path}/${name}` : this.path);
     return {
       plan,
-      partitions: new Set(captured(PART).map(Number)),
-      withBadRecords: captured(BAD_RECORDS).map((name) => (name === "all" ? undefined : Number(name))),
+      ...partsAmong(names),
       completed: success === undefined ? undefined : directoryOf(success),
       hasLeftovers: names.some((name) => name === TEMPORARY_NAME || (RUN.test(name) && name !== success)),
     };
+  }
+
+  /** Unlike `read`, this and `readPlan` accept a directory of which a lifecycle rule has removed any part. */
+  async readParts(): Promise<PublishedParts> {
+    return partsAmong(await visibleNames(this.#store, this.path));
+  }
+
+  readPlan(): Promise<string | undefined> {
+    return this.#readText(PLAN_NAME);
+  }
+
+  pathOf(partition: number): string {
+    return `${this.path}/${partName(partition)}`;
   }
 
   damaged(problem: string): VolleyError {
@@ -140,15 +170,15 @@ export class DurableDirectory {
 
   /** Returns the text that binds the files in `rows`, which is this directory or one of its runs, to their place. */
   labelOf(rows: string): string {
-    return this.#name + rows.slice(this.path.length);
+    return this.name + rows.slice(this.path.length);
   }
 
   /** Returns the other directories among `names`: first those of the same inputs, and then those of the same revision. */
   mostSimilarFirst(names: readonly string[]): string[] {
-    const [, revision, inputs] = DIRECTORY.exec(this.#name) ?? [];
+    const [, revision, inputs] = DIRECTORY.exec(this.name) ?? [];
     const similarity = (name: string) =>
       2 * Number(name.includes(`-${inputs}-`)) + Number(name.includes(`-${revision}-`));
-    return names.filter((name) => name !== this.#name).sort((a, b) => similarity(b) - similarity(a));
+    return names.filter((name) => name !== this.name).sort((a, b) => similarity(b) - similarity(a));
   }
 
   /** Returns false if another driver has been faster. */
@@ -156,19 +186,15 @@ export class DurableDirectory {
     return this.#store.create(`${this.path}/${PLAN_NAME}`, Buffer.from(plan));
   }
 
-  /** Must be called before the partition is published. `partition` is undefined for an RDD that is stored whole. */
-  async storeBadRecords(partition: number | undefined, bytes: Uint8Array): Promise<void> {
-    await this.#store.create(this.#badRecordsPath(partition), bytes);
+  /** Must be called before the partition is published. */
+  async storeNote(note: Note, partition: number | undefined, bytes: Uint8Array): Promise<void> {
+    await this.#store.create(`${this.path}/${noteName(note, partition)}`, bytes);
   }
 
-  async readBadRecords(partition: number | undefined): Promise<Uint8Array> {
-    const bytes = await this.#store.read(this.#badRecordsPath(partition));
+  async readNote(note: Note, partition: number | undefined): Promise<Uint8Array> {
+    const bytes = await this.#store.read(`${this.path}/${noteName(note, partition)}`);
     if (bytes === undefined) throw this.damaged("some of its files were removed while it was read");
     return bytes;
-  }
-
-  #badRecordsPath(partition: number | undefined): string {
-    return `${this.path}/_bad-records-${partition ?? "all"}`;
   }
 
   openJob(): Promise<void> {
@@ -193,12 +219,14 @@ export class DurableDirectory {
     });
   }
 
-  /** Removes published partitions, unless another driver has completed the directory. */
+  /** Removes published partitions and then their counts, unless another driver has completed the directory. */
   async withdraw(partitions: ReadonlySet<number>): Promise<void> {
     const names = await visibleNames(this.#store, this.path);
     if (names.includes(SUCCESS_NAME)) return;
-    const withdrawn = names.filter((name) => partitions.has(Number(PART.exec(name)?.[1])));
-    await this.#store.removeObjects(withdrawn.map((name) => `${this.path}/${name}`));
+    for (const pattern of [PART, /^_counts-(\d+)$/]) {
+      const withdrawn = names.filter((name) => partitions.has(Number(pattern.exec(name)?.[1])));
+      await this.#store.removeObjects(withdrawn.map((name) => `${this.path}/${name}`));
+    }
   }
 
   /** Removes the files of this run's tasks that were not published. */
@@ -232,10 +260,20 @@ export class DurableDirectory {
   }
 }
 
+function noteName(note: Note, partition: number | undefined): string {
+  return `_${note}-${partition ?? "all"}`;
+}
+
+function partsAmong(names: readonly string[]): PublishedParts {
+  const all = new Set(names);
+  return {
+    partitions: new Set(names.flatMap((name) => PART.exec(name)?.[1] ?? []).map(Number)),
+    hasNote: (note, partition) => all.has(noteName(note, partition)),
+  };
+}
+
 function isOwn(name: string): boolean {
-  return (
-    [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) || [PART, RUN, BAD_RECORDS].some((own) => own.test(name))
-  );
+  return [PLAN_NAME, SUCCESS_NAME, TEMPORARY_NAME].includes(name) || [PART, RUN, NOTE].some((own) => own.test(name));
 }
 
 function conflict(path: string, problem: string): VolleyError {

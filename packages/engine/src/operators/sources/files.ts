@@ -1,6 +1,7 @@
 /** File sources other than UTF-8 lines. They only describe what to read; the host opens the files. */
 
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
+import { type GivenSplits, readerOfFileSplits } from "../../compiler/file-pieces.js";
 import { inheritedFactsOf } from "../../compiler/inherited-facts.js";
 import { variable } from "../../compiler/ir/expression.js";
 import type { EmitNext, SourceOperator } from "../../compiler/operator.js";
@@ -13,7 +14,7 @@ import type { TextFormat } from "../../runtime/text/delimited-text.js";
 import type { TextDecoding } from "../../runtime/text/open-text.js";
 import { DELIMITED_TEXT, decodingCode } from "./text-file.js";
 
-interface FilesParams {
+interface FilesParams extends GivenSplits {
   readonly paths: readonly string[];
   readonly minPartitions: MinPartitions;
   readonly includeHidden?: boolean | undefined;
@@ -32,8 +33,9 @@ function filesSource<P extends FilesParams>(
     facts: fileSourceFacts,
     countsAtRunTime: true,
     withParallelism: withDefaultSplits,
-    prepare: ({ params: { paths, minPartitions, includeHidden, listed } }, tools) =>
-      tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false, ...list }),
+    pieceReader: readerOfFileSplits,
+    prepare: async ({ params: { paths, minPartitions, includeHidden, listed, splits } }, tools) =>
+      splits ?? tools.listFiles(paths, { minPartitions, includeHidden, listed, combineSmall: false, ...list }),
     partitions: (node, metadata) => metadata.prepared<FileSplit[][]>(node).length,
     input: (node, partition, metadata) => ({
       kind: "splits",
@@ -107,7 +109,7 @@ const savedObjects = objectFileOperator("objectFile", "MapPartitionsRDD", false)
 /** A checkpoint is read by the application that wrote it, so the classes of its rows are known. */
 const checkpointed = objectFileOperator("checkpointFile", "ReliableCheckpointRDD", true);
 
-type DurableParams = FilesParams & { readonly label: string; readonly origin: RddNode };
+type DurableParams = FilesParams & { readonly origin: RddNode };
 
 const durable = defineOperator<DurableParams>({
   ...filesSource<DurableParams>({ raw: true, minPartitions: 0 }),
@@ -118,11 +120,9 @@ const durable = defineOperator<DurableParams>({
     order: inheritedFactsOf(origin).order,
     rowsFrom: origin,
   }),
-  bindings: ({ label }) => [label],
   codeParams: () => undefined,
   withParallelism: (params) => params,
-  emit: (e: OperatorEmitter<DurableParams>) =>
-    e.scanBatches(`t.files.objectBatches(${e.taskInput()}, false, ${e.binding(0)})`),
+  emit: (e: OperatorEmitter<DurableParams>) => e.scanBatches(`t.files.objectBatches(${e.taskInput()}, false, true)`),
 });
 
 /** The lines of text files with a custom encoding or line separator. */
@@ -155,7 +155,10 @@ export function checkpointFile(make: NodeFactory, path: string): RddNode {
   return make(checkpointed.kind, [], { paths: [path], minPartitions: 0 });
 }
 
-/** Reads the directory of `durable`, one partition per file. Writers take the column types from `origin`. */
-export function durableFile(make: NodeFactory, path: string, label: string, origin: RddNode): RddNode {
-  return make(durable.kind, [], { paths: [path], minPartitions: 0, label, origin });
+/**
+ * Reads the files of `durable`, one partition per file: those that are `listed`, or else those in the directory. Writers take
+ * the column types from `origin`.
+ */
+export function durableFile(make: NodeFactory, path: string, listed: FilesParams["listed"], origin: RddNode): RddNode {
+  return make(durable.kind, [], { paths: [path], minPartitions: 0, listed, origin });
 }

@@ -100,12 +100,12 @@ export function* objectBatches(
   splits: readonly FileSplit[],
   keepsClasses: boolean,
   classes: ClassRegistry,
-  label?: string,
+  isLabeled = false,
 ): Generator<BatchView> {
   const scan = currentScan();
   for (const split of scan.parts(splits, ({ fileLength }) => fileLength)) {
     let bytes = 0;
-    for (const block of label === undefined ? frames(io, split) : labeledFrames(io, split, label)) {
+    for (const block of isLabeled ? labeledFrames(io, split) : frames(io, split)) {
       bytes += block.byteLength;
       scan.reach(bytes / split.fileLength);
       for (const batch of readBatches(block, classesFor(keepsClasses, classes))) {
@@ -117,9 +117,9 @@ export function* objectBatches(
   }
 }
 
-function* labeledFrames(io: TaskIo, split: FileSplit, label: string): Generator<Uint8Array> {
-  // In a cloud store, the name of a saved file ends with a tag.
-  const expected = `${label}/${/(part-\d+)[^/]*$/.exec(split.path)?.[1]}`;
+function* labeledFrames(io: TaskIo, split: FileSplit): Generator<Uint8Array> {
+  // The label is the file's directory below the path of `durable`. In a cloud store, the name of a saved file ends with a tag.
+  const expected = /(rows-[^/]+\/(?:run-[^/]+\/)?part-\d+)[^/]*$/.exec(split.path)?.[1];
   const damaged = (problem: string) =>
     new VolleyError(
       "FILE_DAMAGED",

@@ -67,8 +67,8 @@ export class TaskFiles {
     return fixedRecords(this.#io, splitsOf(input), length);
   }
 
-  objectBatches(input: TaskInput, keepsClasses: boolean, label?: string): Iterable<BatchView> {
-    return objectBatches(this.#io, splitsOf(input), keepsClasses, this.#classes, label);
+  objectBatches(input: TaskInput, keepsClasses: boolean, isLabeled = false): Iterable<BatchView> {
+    return objectBatches(this.#io, splitsOf(input), keepsClasses, this.#classes, isLabeled);
   }
 
   objectOutput(directory: string, keepsClasses: boolean, label?: string): ObjectOutput {
