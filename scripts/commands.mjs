@@ -67,7 +67,7 @@ export const COMMANDS = {
       "summarizeByKey next to a reducer by hand, a loop and Spark, and the check of reducers",
       "run bench/rdd/summaries.ts",
     ),
-    durable: command("durable next to saveAsObjectFile, and a rerun", "run bench/rdd/durable.ts"),
+    durable: command("durable next to saveAsObjectFile, and its reruns", "run bench/rdd/durable.ts"),
     consensus: command("commits per second and failover, next to etcd", "run bench/libraries/consensus.ts"),
     formats: command("CSV and Parquet next to Spark and DuckDB", "run bench/rdd/formats.ts"),
     graph: command("volley/graph next to GraphX", "run bench/libraries/graph.ts"),

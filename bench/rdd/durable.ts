@@ -1,6 +1,7 @@
 /**
  * `npm run bench durable`: the CPU time of `durable` next to `saveAsObjectFile`, and that of a rerun which lacks a quarter
- * of the partitions of an expensive map next to the whole job. Options: `--rows 2000000 --runs 5`.
+ * of the partitions of an expensive map next to the whole job. Then the reruns of durable-reruns.ts, over files that change.
+ * Options: `--rows 2000000 --runs 5 --days 60 --lines 12000 --files 10000 --nights 365`, and `--only-files`.
  */
 
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -9,10 +10,19 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { VolleyContext } from "volley";
 import { usageOfTree } from "../kit/process-tree.ts";
+import { afterManyNights, afterNewDay, amongSmallFiles } from "./durable-reruns.ts";
 
 const PARTITIONS = 40;
 const { values } = parseArgs({
-  options: { rows: { type: "string", default: "2000000" }, runs: { type: "string", default: "5" } },
+  options: {
+    rows: { type: "string", default: "2000000" },
+    runs: { type: "string", default: "5" },
+    days: { type: "string", default: "60" },
+    lines: { type: "string", default: "12000" },
+    files: { type: "string", default: "10000" },
+    nights: { type: "string", default: "365" },
+    "only-files": { type: "boolean" },
+  },
 });
 const directory = mkdtempSync(join(tmpdir(), "volley-bench-"));
 
@@ -48,7 +58,7 @@ async function overhead(): Promise<number> {
   return ratios.sort((a, b) => a - b)[ratios.length >> 1]!;
 }
 
-try {
+async function interruptedJob(): Promise<void> {
   console.log(`durable / saveAsObjectFile: ${(await overhead()).toFixed(2)} (target: at most 1.2)`);
   const path = join(directory, "expensive");
   const whole = await expensiveJob(path, 2);
@@ -58,6 +68,13 @@ try {
   for (let partition = PARTITIONS * 0.75; partition < PARTITIONS; partition++)
     rmSync(join(rows, `part-000${partition}`));
   console.log(`rerun / whole job: ${((await expensiveJob(path, 1)) / whole).toFixed(2)} (target: at most 0.4)`);
+}
+
+try {
+  if (!values["only-files"]) await interruptedJob();
+  await afterNewDay(join(directory, "days"), Number(values.days), Number(values.lines));
+  await amongSmallFiles(join(directory, "small"), Number(values.files));
+  await afterManyNights(join(directory, "nights"), Number(values.nights));
 } finally {
   rmSync(directory, { recursive: true });
 }
