@@ -242,17 +242,15 @@ describe("a rerun", () => {
 
   it("knows that another slot has read partitionId for a task", async () => {
     const { input, path, write } = setUp();
-    write({ b: "b\n".repeat(300) });
-    const run = async () => {
-      const lines = vc.textFile(input, 1).mapPartitions((rows) => {
-        const owner = TaskContext.get()!.scratchDirectory("slot");
-        return Array.from(rows, () => owner);
-      });
-      const isStolen = (owner: string) => isSlow() && TaskContext.get()!.scratchDirectory("slot") !== owner;
-      const ids = lines.flatMap((owner) => (isStolen(owner) ? [TaskContext.get()!.partitionId] : []));
-      return (await ids.durable(path)).glom().collect();
+    write({ b: `first\n${"b\n".repeat(400)}` });
+    const owner = `${path}-owner`;
+    const idsOfThief = (line: string) => {
+      const task = TaskContext.get()!;
+      if (line === "first") writeFileSync(owner, task.scratchDirectory("slot"));
+      return isSlow() && readFileSync(owner, "utf8") !== task.scratchDirectory("slot") ? [task.partitionId] : [];
     };
-    await run();
+    const run = async () => (await vc.textFile(input, 1).flatMap(idsOfThief).durable(path)).glom().collect();
+    expect((await run()).flat()).toContain(0);
     write({ a: "a" });
     expect((await run()).flatMap((ids, index) => ids.filter((id) => id !== index))).toEqual([]);
   });
