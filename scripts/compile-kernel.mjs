@@ -7,7 +7,8 @@ import { ROOT } from "./workspace.mjs";
 const SOURCES = "packages/extend/kernel";
 const OUTPUT = join(ROOT, "packages/extend/src/task/kernel/compiled.ts");
 const COMPILER = "assemblyscript/asc";
-const OPTIONS = "-O3 --runtime stub --enable simd --noAssert".split(" ");
+/** Without guard regions, V8 reserves the maximum of a memory in address space. These pages are 256 MiB. */
+const OPTIONS = "-O3 --runtime stub --enable simd --noAssert --maximumMemory 4096".split(" ");
 
 /** Does nothing if the output was compiled from the same sources, with the same compiler and options. */
 export async function ensureKernel() {
