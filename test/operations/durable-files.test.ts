@@ -68,6 +68,16 @@ describe("a rerun", () => {
     expect(await computed(read)).toEqual([]);
   });
 
+  it("does not miss a field that only the kept files have", async () => {
+    const { input, path, write, warnings } = setUp();
+    const schema = z.object({ id: z.number().optional() });
+    for (const [name, line] of Object.entries({ a: '{"id":1}', b: '{"heartbeat":true}' })) {
+      write({ [name]: line });
+      await vc.jsonFile(input, { schema }).durable(path, { revision: "1" });
+    }
+    expect(warnings).toEqual([]);
+  });
+
   it("computes only the new files of a Delta table", async () => {
     const { input, computed } = setUp();
     for (const day of ["a", "b", "c"]) {

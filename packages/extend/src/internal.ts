@@ -83,6 +83,7 @@ export {
   exactDate,
   exactIsoText,
   formatRow,
+  hasLocalLines,
   INT32_MAX,
   type InputPosition,
   ISO_DATE,

@@ -128,7 +128,8 @@ class DurableRun {
     if (isComplete()) return { contents, locations };
 
     const missing = Array.from({ length: total ?? 0 }, (_, index) => index).filter((index) => !locations.has(index));
-    const writer = () => new DurableWriter(this.#parts, { ...this.#request, node: target.root() }, directory, counts);
+    const request = { ...this.#request, continuesEarlierRun: locations.size > 0 };
+    const writer = () => new DurableWriter(this.#parts, { ...request, node: target.root() }, directory, counts);
     let failure: unknown;
     try {
       if (total === undefined) await writer().writeWhole();

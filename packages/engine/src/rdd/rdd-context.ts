@@ -63,6 +63,8 @@ export interface JobRequest {
    * results based on the old rows are normally recomputed too. With this flag, the job fails instead.
    */
   readonly isFinal?: boolean | undefined;
+  /** Whether an earlier run has computed the other partitions. */
+  readonly continuesEarlierRun?: boolean | undefined;
   /**
    * The job waits for this before it starts, for example until an output directory exists. Captured variables are still
    * read immediately.

@@ -183,10 +183,10 @@ export class SlotIo implements TaskIo {
     return this.#readOnMainThread(whole);
   }
 
-  hasLocalFile(split: FileSplit): boolean {
-    if (split.compressed !== undefined) return false;
+  hasLocalFile(split: FileSplit, mayBeLonger = false): boolean {
+    if (split.compressed !== undefined || isRemote(split.path)) return false;
     // A native library would read past the end of a prefix.
-    return !isRemote(split.path) && parseVersion(split.version).hash === undefined && seesInput(split);
+    return (mayBeLonger || parseVersion(split.version).hash === undefined) && seesInput(split);
   }
 
   createOutput(directory: string, name: string, codec?: "gzip", nameInTarget = name): OutputFile {

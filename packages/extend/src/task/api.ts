@@ -54,7 +54,15 @@ export { requireFromPeer, requirePeer } from "@volley/storage/peers/require-peer
 export { scanFileRange } from "./csv-boundaries.js";
 export { CsvQuotes } from "./csv-quotes.js";
 export { parseDuration } from "./duration.js";
-export { localPathOf, readFile, readFileLines, readFileRange, readObject, writeObject } from "./files.js";
+export {
+  hasLocalLines,
+  localPathOf,
+  readFile,
+  readFileLines,
+  readFileRange,
+  readObject,
+  writeObject,
+} from "./files.js";
 export { CsvIndex } from "./kernel/csv-index.js";
 export type { JsonPlan } from "./kernel/json-plan.js";
 export { JsonTape } from "./kernel/json-tape.js";

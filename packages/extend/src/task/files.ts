@@ -78,8 +78,17 @@ export function readFileRange(file: InputFile, start: number, length: number): U
  * @example const path = localPathOf(file)
  */
 export function localPathOf(file: InputFile): string | undefined {
+  return isPlainAndLocal(file, false) ? file.path : undefined;
+}
+
+/** @internal Whether this host can count the lines of a listed file in its stored bytes. */
+export function hasLocalLines(file: InputFile): boolean {
+  return isPlainAndLocal(file, true);
+}
+
+function isPlainAndLocal(file: InputFile, mayBeLonger: boolean): boolean {
   const isPlain = file.codec === undefined && file.encoding === undefined && typeof systemPath(file.path) === "string";
-  return isPlain && taskIo("localPathOf").hasLocalFile?.(splitOf(file, 0, file.size)) ? file.path : undefined;
+  return isPlain && taskIo("localPathOf").hasLocalFile?.(splitOf(file, 0, file.size), mayBeLonger) === true;
 }
 
 /**

@@ -1,8 +1,8 @@
 /** Opens the start of a text file for the task that reads a range of it, so that every range describes the file alike. */
 
 import { VolleyError } from "volley";
-import { type FileRange, type InputFile, localPathOf, readFile } from "volley/extend";
-import { type OpenText, openText } from "volley/internal";
+import { type FileRange, type InputFile, readFile } from "volley/extend";
+import { hasLocalLines, type OpenText, openText } from "volley/internal";
 
 /** A later range needs little more than the first lines. */
 const EXPECTED_HEAD_BYTES = 16 << 10;
@@ -37,7 +37,7 @@ export function openRange({ file, start, length }: FileRange, encoding = "utf-8"
   return {
     text,
     isFirst: start === (file.firstByte ?? 0),
-    isLocal: !text.isTranscoded && localPathOf(file) !== undefined,
+    isLocal: !text.isTranscoded && hasLocalLines(file),
     readFrom(offset) {
       if (start === 0 || file.encoding !== undefined) return text.bytes.chunks(offset);
       close();

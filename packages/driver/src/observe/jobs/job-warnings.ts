@@ -29,10 +29,13 @@ export class JobWarnings implements JobListener {
     };
   }
 
-  onJobEnd({ action }: ObservedJob, hasSucceeded: boolean): void {
+  onJobEnd({ action, request }: ObservedJob, hasSucceeded: boolean): void {
     if (!hasSucceeded) return;
     for (const [, warnings] of this.#actionToFindings.get(action)?.list() ?? []) {
-      for (const [, [message, code]] of warnings) this.#warnings.once(code, message);
+      for (const [, [message, code]] of warnings) {
+        // The files of the reused partitions may have the field.
+        if (code !== "FIELD_NOT_READ" || request.continuesEarlierRun !== true) this.#warnings.once(code, message);
+      }
     }
   }
 

@@ -129,8 +129,11 @@ interface TaskFiles {
    * caller stops iterating when it has read enough. Remote files are fetched ahead only for `length` bytes.
    */
   readFile(split: FileSplit): Iterable<Uint8Array>;
-  /** Whether this host has the file on its own file system, in the version that was listed. */
-  hasLocalFile?(split: FileSplit): boolean;
+  /**
+   * Whether this host has the file on its own file system, in the version that was listed. A stream lists prefixes of files
+   * that may grow, which count only with `mayBeLonger`.
+   */
+  hasLocalFile?(split: FileSplit, mayBeLonger?: boolean): boolean;
   /**
    * Creates an output file in `directory` for this attempt. `name` consists of [a-z0-9.-]. Pass `nameInTarget` if the file
    * will be committed under another name than `name`.

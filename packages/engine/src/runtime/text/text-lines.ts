@@ -82,7 +82,7 @@ export function encodingOfFile(io: TaskIo, split: FileSplit, stated: string): st
 }
 
 function isLocalText(io: TaskIo, split: FileSplit): boolean {
-  return split.codec === undefined && io.hasLocalFile?.(split) === true;
+  return split.codec === undefined && io.hasLocalFile?.(split, true) === true;
 }
 
 function invalidLine(bytes: Uint8Array, { path, start }: LinesPlace, isLocal: boolean): VolleyError {
