@@ -48,6 +48,10 @@ const join = (right: Frame, how: JoinFrame["how"] = "inner", condition = a): Fra
 
 describe("merging", () => {
   const computed = select(scan, plus(a));
+  const twice = (input: Frame, id: "a" | "b", between = (rows: Frame) => rows) => {
+    const step = (rows: Frame) => (id === "a" ? select(rows, call("upper", a)) : select(rows, a, call("upper", b)));
+    return step(between(step(input)));
+  };
   const large = Array.from({ length: 11 }).reduce<Bound>((sum) => plus(sum), a);
 
   it.each<[string, number, Frame]>([
@@ -63,6 +67,13 @@ describe("merging", () => {
     ["a costly function in an expression", 2, select(select(scan, call("upper", a)), plus(a))],
     ["a cast in an expression", 2, select(select(scan, call("cast", a)), plus(a))],
     ["an expression in a costly function", 2, select(computed, call("upper", a))],
+    ["two columns, each in two steps", 2, twice(twice(scan, "a"), "b")],
+    ["the same with a filter between the steps", 3, twice(twice(scan, "a"), "b", (rows) => filter(rows, a))],
+    [
+      "a value that is still read above",
+      3,
+      select(select(select(scan, call("upper", a)), plus(a, b), call("upper", b)), a, plus(b)),
+    ],
     ["a constant, whose type could change", 2, select(select(scan, literal("1")), plus(a))],
     ["an expression that would no longer be checked", 2, select(computed, b)],
     ["an expression that grows too large", 2, select(select(scan, large), plus(a))],

@@ -8,13 +8,15 @@ import { VolleyError } from "volley";
 import { footprintAlone, footprintOf, hasTrait } from "../expression/footprint.js";
 import { type Bound, childrenOf } from "../expression/node.js";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
-import { itemOf, itemsOf, requireDistinctNames, visibleColumns, withIds } from "./columns.js";
+import { columnNode, itemOf, itemsOf, requireDistinctNames, visibleColumns, withIds } from "./columns.js";
 import type { Frame, Item, SelectFrame } from "./node.js";
 
 /** Substituting an expression that is used twice doubles its size, so a chain of them has to end. */
 const MAX_SUBSTITUTED_NODES = 24;
 /** A step that needs the types of its input binds that SELECT, and so every condition that was merged into it. */
 const MAX_MERGED_CONDITIONS = 16;
+/** How many SELECTs down a value may move. A long chain on one column would otherwise be searched at each step. */
+const MAX_LOWERED_SELECTS = 8;
 /** These change or depend on the other rows or columns of their SELECT. */
 const OWN_SELECT_TRAITS = ["window", "generator", "aggregate", "subquery", "star", "draw"] as const;
 
@@ -24,9 +26,49 @@ export function project(input: Frame, items: readonly Item[]): Frame {
     throw new VolleyError("SQL_ANALYSIS", "a DataFrame must have at least one column");
   const values = items.map(({ value }) => value);
   const own = { kind: "select", input, columns: withIds(items), values, conditions: [] } as const;
-  if (!isOpen(input) || !canShareSelect(input.values, values)) return own;
-  const rebased = rebase(values, input);
-  return rebased === undefined ? own : { ...own, input: input.input, values: rebased, conditions: input.conditions };
+  return { ...own, ...merged(values, input, MAX_LOWERED_SELECTS) };
+}
+
+type Merged = Pick<SelectFrame, "input" | "values" | "conditions">;
+
+/** Returns one SELECT that computes `values` in place of `input`, or undefined if they need their own. */
+function merged(values: readonly Bound[], input: Frame, depth: number): Merged | undefined {
+  if (!isOpen(input) || !canShareSelect(input.values, values)) return undefined;
+  const into = (select: SelectFrame | undefined) => {
+    const rebased = select && rebase(values, select);
+    return rebased && { input: select.input, values: rebased, conditions: select.conditions };
+  };
+  return into(input) ?? (depth > 0 ? into(lowered(input, values, depth - 1)) : undefined);
+}
+
+/**
+ * Returns the same rows, with the values that `readers` compute from moved into the SELECT below. A loop that changes one column
+ * after the other, each in two steps, then needs two SELECTs instead of one for each column.
+ */
+function lowered(frame: SelectFrame, readers: readonly Bound[], depth: number): SelectFrame | undefined {
+  const { input, columns, values } = frame;
+  if (frame.conditions.length > 0 || values.some(needsOwnSelect)) return undefined;
+  const idsIn = (nodes: readonly Bound[]) => new Set(nodes.flatMap((node) => [...footprintOf(node).columns]));
+  const wanted = idsIn(readers.filter(({ kind }) => kind !== "column"));
+  const moves = columns.map(({ id }, index) => wanted.has(id.toLowerCase()) && values[index]?.kind !== "column");
+  const idToValue = new Map(columns.flatMap(({ id }, index) => (moves[index] ? [[id, values[index] as Bound]] : [])));
+  // Each value replaces the column below that has its id, which nothing else may read.
+  const stillRead = idsIn(values.filter((_, index) => !moves[index]));
+  const canReplace = (id: string) =>
+    !stillRead.has(id.toLowerCase()) && input.columns.some((column) => column.id === id);
+  if (idToValue.size === 0 || !idToValue.keys().every(canReplace)) return undefined;
+  const below = merged(
+    input.columns.map((column) => idToValue.get(column.id) ?? columnNode(column)),
+    input,
+    depth,
+  );
+  if (below === undefined) return undefined;
+  const replaced = new Map(columns.filter((_, index) => moves[index]).map((column) => [column.id, column]));
+  return {
+    ...frame,
+    input: { kind: "select", columns: input.columns.map((column) => replaced.get(column.id) ?? column), ...below },
+    values: columns.map((column, index) => (moves[index] ? columnNode(column) : (values[index] as Bound))),
+  };
 }
 
 /** Returns the rows of `input` that pass a condition. */
