@@ -4,8 +4,8 @@ import { legacyCalendarError, legacyCalendarLimit } from "volley/formats";
 import { fileList, quoteName } from "../base/sql-text.js";
 import type { SqlType } from "../types/sql-type.js";
 import type { SelectedColumn, StagedFile } from "./file-scan.js";
+import { footerRows } from "./footer-answers.js";
 import type { KernelConnection } from "./kernel.js";
-import type { RunQuery } from "./parquet-file.js";
 
 /** The Parquet types from which DuckDB reads these types in Spark's files and Delta tables. */
 const PARQUET_TYPES = [
@@ -19,7 +19,10 @@ const PARQUET_TYPES = [
 export type SparkMetadata = readonly (readonly [key: string, value: string])[];
 
 /** Returns the metadata by path, for those of the files that have any. `files` is an argument of a table function. */
-export async function sparkMetadataOf(files: string, query: RunQuery): Promise<Map<string, SparkMetadata>> {
+export async function sparkMetadataOf(
+  files: string,
+  query: (sql: string) => Promise<unknown[][]>,
+): Promise<Map<string, SparkMetadata>> {
   const entries = (await query(
     `SELECT file_name, key::VARCHAR AS name, coalesce(value::VARCHAR, '') FROM parquet_kv_metadata(${files})
      WHERE name = 'org.apache.spark.version' OR name LIKE 'org.apache.spark.legacy%'`,
@@ -45,7 +48,8 @@ export async function rejectLegacyDates(
   if (checks.length === 0) return;
   const query = async (sql: string) => (await connection.run(sql)).getRows();
   const unread = files.flatMap(({ localPath, part }) => (part.sparkMetadata === undefined ? [localPath] : []));
-  const pathToMetadata = unread.length === 0 ? undefined : await sparkMetadataOf(fileList(unread), query);
+  const ofFooters = (sql: string) => footerRows(sql, unread, connection);
+  const pathToMetadata = unread.length === 0 ? undefined : await sparkMetadataOf(fileList(unread), ofFooters);
   for (const file of files) {
     const metadata = new Map(file.part.sparkMetadata ?? pathToMetadata?.get(file.localPath));
     for (const { name, type, earliest } of checks) {

@@ -8,6 +8,7 @@ import { VolleyError } from "volley";
 import { fileList } from "../base/sql-text.js";
 import type { SqlType } from "../types/sql-type.js";
 import type { SelectedColumn, StagedFile } from "./file-scan.js";
+import { footerRows } from "./footer-answers.js";
 import type { KernelConnection } from "./kernel.js";
 
 type Element = [file: string, name: string, children: number, isList: boolean, isRepeated: boolean];
@@ -22,13 +23,15 @@ export async function rejectLegacyLists(
   const hasList = ({ id, children }: SqlType): boolean => id === "LIST" || children.some(({ type }) => hasList(type));
   const names = selected.filter(({ column }) => hasList(column.type)).map(({ column }) => column.name.toLowerCase());
   if (names.length === 0) return;
-  const result = await connection.run(
+  const paths = files.map(({ localPath }) => localPath);
+  // The elements of each file are in depth-first order.
+  const elements = (await footerRows(
     `SELECT file_name, name, coalesce(num_children, 0)::INTEGER, converted_type IS NOT DISTINCT FROM 'LIST',
        repetition_type IS NOT DISTINCT FROM 'REPEATED'
-     FROM parquet_schema(${fileList(files.map(({ localPath }) => localPath))})`,
-  );
-  // The elements of each file are in depth-first order.
-  const elements = (await result.getRows()) as Element[];
+     FROM parquet_schema(${fileList(paths)})`,
+    paths,
+    connection,
+  )) as Element[];
   const ancestors: { readonly element: Element; childrenLeft: number }[] = [];
   for (const [index, element] of elements.entries()) {
     while (ancestors.at(-1)?.childrenLeft === 0) ancestors.pop();

@@ -29,6 +29,7 @@ import {
   type StagedFile,
   stageParts,
 } from "./file-scan.js";
+import { fileVersion } from "./footer-answers.js";
 import { appendVectors, type VectorReader } from "./ingest-rows.js";
 import { KernelConnection, newScratchDirectory, sharesOf } from "./kernel.js";
 import { type Output, runQuery } from "./outputs.js";
@@ -313,8 +314,7 @@ function canCacheFooters({ parts }: Received, { kernel: { pathToVersion } }: Ker
   return (
     localPaths.length > 0 &&
     localPaths.every((localPath) => {
-      const { ino, size, mtimeMs, ctimeMs } = statSync(localPath);
-      const version = `${ino} ${size} ${mtimeMs} ${ctimeMs}`;
+      const version = fileVersion(localPath);
       if (!pathToVersion.has(localPath) && pathToVersion.size < MAX_CACHED_FOOTERS)
         pathToVersion.set(localPath, version);
       return pathToVersion.get(localPath) === version;

@@ -15,6 +15,7 @@ import {
   structType,
   type TableColumn,
 } from "../types/sql-type.js";
+import { askFooters, footerRows } from "./footer-answers.js";
 import type { KernelConnection } from "./kernel.js";
 
 /** SQL for the columns that a file does not store with the table's type, by name. */
@@ -56,25 +57,29 @@ export async function conversionsOf(
 ): Promise<Map<string, Conversions>> {
   const element =
     "[name, type, type_length, repetition_type, converted_type, logical_type], num_children, scale, precision";
-  const result = await connection.run(
+  const groups = await footerRows(
     `SELECT list(file_name), bool_or(is_wide) FROM (
        SELECT file_name, bool_or(precision > ${DECIMAL_DIGITS_MAX}) AS is_wide, list(row(${element}) ORDER BY column_id) AS elements
        FROM parquet_schema(${fileList(paths)}) GROUP BY file_name
      ) GROUP BY elements`,
+    paths,
+    connection,
   );
   const refusals = await otherUnits(paths, columns, connection);
   const typesToConversions = new Map<string, Conversions>();
   const pathToConversions = new Map<string, Conversions>();
-  for (const [alike, isWide] of (await result.getRowsJS()) as [string[], boolean | null][]) {
-    const file = fileList([alike[0]!]);
+  for (const [alike, isWide] of groups as [string[], boolean | null][]) {
+    const first = alike.slice(0, 1);
+    const file = fileList(first);
     for (const [name, problem] of isWide === true ? await wideDecimals(file, columns, connection) : [])
       refusals.push(...alike.map((path): Refusal => [path, name, problem]));
-    const read = structType(await connection.columnsOf(`FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`));
+    const scan = `FROM read_parquet(${file}, ${NO_HIVE_PARTITIONING})`;
+    const read = structType(await askFooters(scan, first, (sql) => connection.columnsOf(sql)));
     const similar = similarFields(read, table);
     for (const [name, problem] of similar) refusals.push(...alike.map((path): Refusal => [path, name, problem]));
     warnOfIgnoredFields(read, table, returned, similar[0]?.[1]);
     const hasInstants = columns.some(({ type }) => containsInstant(type));
-    const flags = hasInstants ? await (await connection.run(int96Query(file))).getRows() : [];
+    const flags = hasInstants ? await footerRows(int96Query(file), first, connection) : [];
     const row = structType(withInt96Instants(read.children, flags));
     const values = columns.map(({ name, type }) => storedValue(name, read, containsInstant(type) ? row : read));
     const needsConversion = (column: Field, { sql, type }: StoredValue) =>
