@@ -3,6 +3,7 @@
 import { types } from "node:util";
 import { DATA, FunctionInfo, UNKNOWN, type ValueInfo } from "@volley/engine/analysis/function-info.js";
 import { isDatePrototype } from "@volley/engine/lib/values/exact-dates.js";
+import { extraKeys } from "@volley/engine/lib/values/own-properties.js";
 import type { Binding, FunctionCapture } from "./graph/function-capture.js";
 import type { CaptureGraph } from "./graph/graph.js";
 import { isModuleValue, readMember } from "./modules/module-values.js";
@@ -91,6 +92,8 @@ function isPlainData(root: object | null): boolean {
     if (typeof part === "function" || types.isProxy(part)) return false;
     if (typeof part !== "object" || part === null) continue;
     if (!isPlainContainer(part)) return false;
+    // The elements of a typed array are numbers, however many there are.
+    if (types.isTypedArray(part) && extraKeys(part).length === 0) continue;
     budget -= sizeOf(part);
     const contents = budget < 0 ? undefined : contentsOf(part);
     if (contents === undefined) return false;

@@ -1,7 +1,7 @@
 /** Proves that a function is quick. A recursive function never is, because it does not pass as pure. */
 
 import type { AnyNode, CallExpression, NewExpression } from "acorn";
-import { hasSideEffects } from "./effects.js";
+import { affectsOnlyArguments, hasSideEffects } from "./effects.js";
 import type { FunctionInfo, ValueInfo } from "./function-info.js";
 import { staticKeyOf } from "./function-tree.js";
 import { isFunctionNode, isLoop } from "./syntax.js";
@@ -34,38 +34,54 @@ const IS_LINEAR: BuiltinRule = (call, info) => {
 const IS_ONE_CALL: BuiltinRule = (call, info) =>
   !call.arguments.some((argument) => isFunctionNode(argument) || info.resolve(argument)?.kind === "function");
 
-const ruleToResults = new Map(
-  [IS_SCALAR, IS_LINEAR, IS_ONE_CALL].map((rule) => [rule, new WeakMap<FunctionInfo, boolean>()]),
-);
+/** What a quick function may do, and the functions that have been judged by that. */
+interface Bound {
+  readonly allowsCall: BuiltinRule;
+  readonly allowsEffects: (value: ValueInfo) => boolean;
+  readonly results: WeakMap<FunctionInfo, boolean>;
+}
+
+function bound(allowsCall: BuiltinRule, allowsEffects = (value: ValueInfo) => !hasSideEffects(value)): Bound {
+  return { allowsCall, allowsEffects, results: new WeakMap() };
+}
+
+const CONSTANT = bound(IS_SCALAR);
+const CONSTANT_EDIT = bound(IS_SCALAR, affectsOnlyArguments);
+const LINEAR = bound(IS_LINEAR);
+const NO_LOOP = bound(IS_ONE_CALL);
 
 /**
  * Whether a function cannot take long: it is pure, has no loop, and calls only arithmetic built-ins and such functions. Data
  * passes too.
  */
 export function takesConstantTime(value: ValueInfo): boolean {
-  return isBounded(value, IS_SCALAR);
+  return isBounded(value, CONSTANT);
+}
+
+/** Like `takesConstantTime`, but the function may assign to the members of its arguments, as that of a fold does. */
+export function editsInConstantTime(value: ValueInfo): boolean {
+  return isBounded(value, CONSTANT_EDIT);
 }
 
 /** Like `takesConstantTime`, but allows the built-ins whose time grows with a value as that of encoding it does. */
 export function takesLinearTime(value: ValueInfo): boolean {
-  return isBounded(value, IS_LINEAR);
+  return isBounded(value, LINEAR);
 }
 
 /** Like `takesConstantTime`, but allows any pure built-in that takes no callback, such as a regular expression. */
 export function hasNoLoop(value: ValueInfo): boolean {
-  return isBounded(value, IS_ONE_CALL);
+  return isBounded(value, NO_LOOP);
 }
 
-function isBounded(value: ValueInfo, allows: BuiltinRule): boolean {
-  if (hasSideEffects(value)) return false;
+function isBounded(value: ValueInfo, limit: Bound): boolean {
+  if (!limit.allowsEffects(value)) return false;
   if (value.kind !== "function") return true;
   const isBoundedNode = (node: AnyNode) => {
     if (node.type !== "CallExpression" && node.type !== "NewExpression") return !isLoop(node);
     const helper = value.resolve(node.callee);
-    return helper === undefined ? allows(node, value) : isBounded(helper, allows);
+    return helper === undefined ? limit.allowsCall(node, value) : isBounded(helper, limit);
   };
-  const results = ruleToResults.get(allows);
-  const result = results?.get(value) ?? value.tree?.nodes.every(isBoundedNode) === true;
-  results?.set(value, result);
+  const result = limit.results.get(value) ?? value.tree?.nodes.every(isBoundedNode) === true;
+  limit.results.set(value, result);
   return result;
 }

@@ -9,7 +9,7 @@
  */
 
 import { constructsTypedArrays } from "../analysis/array-allocations.js";
-import { takesConstantTime } from "../analysis/constant-time.js";
+import { editsInConstantTime, takesConstantTime } from "../analysis/constant-time.js";
 import { hasSideEffects } from "../analysis/effects.js";
 import { UNKNOWN, type ValueInfo } from "../analysis/function-info.js";
 import { spreadRewriteOffset } from "../analysis/spread-rewrite.js";
@@ -170,7 +170,8 @@ class PipelineCompiler {
     const operator = operatorOf(head.node);
     if (isChunked || (head.kind === "operator" && operator.shape === "partition" && operator.countsRows === true))
       return "runtime";
-    return this.#knownBindings()?.every(takesConstantTime) === true ? "batches" : "rows";
+    const isQuick = this.#run === undefined ? editsInConstantTime : takesConstantTime;
+    return this.#knownBindings()?.every(isQuick) === true ? "batches" : "rows";
   }
 
   #emitEnd(isChunked: boolean): EndFragments {

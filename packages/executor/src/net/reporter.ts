@@ -31,11 +31,11 @@ const REPORT_TASKS_MAX = 5_000;
 /** The characters of task output that an executor may send at once, and that it keeps while the driver is busy. */
 const OUTPUT_BURST = 512 << 10;
 const RETRY_AFTER_MS = 100;
-/** Batching delay. Small tasks finish together; reported separately, the last would wait for the first's round trip. */
+/** How long other events wait while tasks run, which often end right after them. */
 const BATCH_DELAY_MS = 2;
 /**
- * How long reports wait while the slots have a backlog. A report and a launch for each short task would take the main
- * thread about as long as the task takes its slot.
+ * How long results wait while the slots have a backlog, or run the last tasks. A report and a launch for each short task
+ * would take the main thread about as long as the task takes its slot.
  */
 const BACKLOG_DELAY_MS = 100;
 /**
@@ -149,7 +149,8 @@ export class Reporter {
 
   task(report: TaskReport): void {
     this.#tasks.push(report);
-    if (report.end.outcome === "succeeded" && this.#host.hasBacklog()) this.#flushWithin(BACKLOG_DELAY_MS);
+    const mayWait = this.#host.hasBacklog() || this.#host.expectsMoreResults();
+    if (report.end.outcome === "succeeded" && mayWait) this.#flushWithin(BACKLOG_DELAY_MS);
     else this.#flushSoon();
   }
 

@@ -159,7 +159,8 @@ export class RowCopier {
 
   #start(value: object): object {
     if (this.#shared?.has(value)) return value;
-    if (isPlainArray(value)) return this.#toFinish(value.slice());
+    // An index expression that has seen arrays of objects makes V8 box the numbers of every array that it reads.
+    if (isPlainArray(value)) return value.some(isReference) ? this.#toFinish(value.slice()) : value.slice();
     // Spreading keeps the hidden class, and keeps a field named __proto__ as a field.
     if (this.#records.has(value)) return this.#toFinish({ ...value });
     const prototype = Object.getPrototypeOf(value) as object | null;
