@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import type { LoadHookSync, ResolveHookSync } from "node:module";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { keepHooksSource } from "@volley/engine/lib/call-sites/hooks-sources.js";
 import { removeTypes } from "./remove-types.js";
 
 /** As in tsc, a TypeScript file may import `./file.ts` as `./file.js` or `./file`. */
@@ -30,6 +31,7 @@ export const load: LoadHookSync = (url, _context, nextLoad) => {
   if (!isTypeScript(url)) return nextLoad(url);
   const filePath = fileURLToPath(url);
   const source = removeTypes(readFileSync(filePath, "utf8"), filePath);
+  keepHooksSource(url, source);
   return { format: filePath.endsWith(".cts") ? "commonjs" : "module", source, shortCircuit: true };
 };
 

@@ -42,6 +42,62 @@ describe("volley run", () => {
     expect(result).toEqual({ status: 7, stdout: "local[1] --master,x 18\n", stderr: "" });
   });
 
+  it.each([
+    ["job.ts", "import.meta.main"],
+    ["job.mjs", "import.meta.main"],
+    ["job.cts", "require.main === module"],
+    ["job.cjs", "require.main === module"],
+  ])("makes %s the main module of its own process", async (name, isMain) => {
+    const cwd = project({ [name]: `console.log(${isMain}, process.ppid, process.argv[1].endsWith("${name}"));` });
+    expect(await runVolley(["run", name], { cwd })).toEqual({
+      status: 0,
+      stdout: `true ${process.pid} true\n`,
+      stderr: "",
+    });
+  });
+
+  it("gives its loader to a process that the script forks", async () => {
+    const cwd = project({
+      "job.ts": `import { fork } from "node:child_process"; fork("child.ts");`,
+      "child.ts": `import { scale } from "./scale"; console.log(scale(2));`,
+      "scale.ts": files["scale.ts"],
+    });
+    expect(await runVolley(["run", "job.ts"], { cwd })).toEqual({ status: 0, stdout: "6\n", stderr: "" });
+  });
+
+  it.each([
+    ["throw new Error('own')", 1],
+    ["await new Promise(() => {})", 13],
+    ["setTimeout(() => process.exit(5))", 5],
+  ])("exits as Node does after %s", async (text, status) => {
+    const ended = await runVolley(["run", "job.ts"], { cwd: project({ "job.ts": text }) });
+    expect(ended).toMatchObject({ status, stderr: expect.not.stringContaining("volley:") });
+  });
+
+  it.each([
+    ["volley run", [join(ROOT, "packages/volley/bin/volley.js"), "run"]],
+    ["Node", []],
+  ])("finds the functions of TypeScript without the debugger, under %s", async (_, command) => {
+    const cwd = project({
+      "package.json": '{"type":"module"}',
+      "scale.ts": "export const scale = (x: number): number => x * 3;",
+      "job.ts": `import { Session } from "node:inspector";
+        import { VolleyContext } from "volley";
+        import { scale } from "./scale.ts";
+        const { post } = Session.prototype;
+        const methods: string[] = [];
+        Session.prototype.post = function (...args: [string]) { methods.push(args[0]); return post.apply(this, args); };
+        const vc = await VolleyContext.create({ master: "local[1]" });
+        const total: number = await vc.range(0, 4).map((x: number): number => scale(x) + 1).sum();
+        console.log(total, methods.length > 0, methods.includes("Debugger.getScriptSource"));
+        await vc.stop();`,
+    });
+    mkdirSync(join(cwd, "node_modules"));
+    symlinkSync(join(ROOT, "packages/volley"), join(cwd, "node_modules/volley"));
+    const printed = await promisify(execFile)(process.execPath, [...command, "job.ts"], { cwd });
+    expect(printed).toEqual({ stdout: "22 true false\n", stderr: "" });
+  });
+
   it("points at the failing expression of a line whose types were removed", async () => {
     const line = "await vc.parallelize<Row>([{}] as Row[]).map((row: Row): number => row.inner!.value).collect();";
     const cwd = project({

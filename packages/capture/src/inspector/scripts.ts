@@ -5,12 +5,18 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { getCallSites } from "node:util";
 import { isFilePath, isPackageFile } from "@volley/engine/lib/call-sites/call-site.js";
+import { hooksSource } from "@volley/engine/lib/call-sites/hooks-sources.js";
 import { SourceCode } from "../source/source-code.js";
 import { memoizePerCapture } from "./capture-memo.js";
 import { type Inspector, type ParsedScript, parsedScripts } from "./inspector.js";
 import { countedScripts } from "./script-counts.js";
+import { strippedByNode } from "./stripped-by-node.js";
+
+/** The most frames that `getCallSites` returns. */
+const CALL_SITES_MAX = 200;
 
 export interface SourceLocation {
   /** V8's name for the script. */
@@ -121,24 +127,30 @@ export function scriptOf(located: LocatedFunction, inspector: Inspector): Script
 }
 
 /**
- * Reads a script from disk if no loader has transformed it, which is verified by finding the function at the expected
- * position.
+ * Gets a script without the debugger if no loader of another package has transformed it, which is verified by finding the
+ * function at the expected position.
  */
 function plainFile({ scriptId, line, column, text }: LocatedFunction): Script | undefined {
   const notice = parsedScripts.get(scriptId);
   // Loaders transform user files, and may leave this function's position unchanged.
   if (notice !== undefined && !isPackageFile(notice.url)) return undefined;
-  if (notice === undefined && !urls.has(scriptId)) {
-    for (const script of scriptNames()) urls.set(script.scriptId, script.url);
-  }
+  if (notice === undefined && !urls.has(scriptId)) findName(scriptId);
   const url = urls.get(scriptId) ?? notice?.url;
   if (url === undefined) return undefined;
   if (url.startsWith("node:")) return new Script({ scriptId, url, sourceMapURL: "" }, "");
-  if (!/\.[cm]?js$/.test(url)) return undefined;
-  const source = sourceOnDisk(scriptPath(url));
+  const source = /\.[cm]?js$/.test(url) ? sourceOnDisk(scriptPath(url)) : compiledTypeScript(url);
   if (source === undefined) return undefined;
   const script = new Script({ scriptId, url, sourceMapURL: sourceMapLink(source) }, source);
   return script.startOf(text, line, column) === undefined ? undefined : script;
+}
+
+/** The file that has called the action is on the stack, and usually defines the functions. */
+function findName(scriptId: string): void {
+  const sites = getCallSites(CALL_SITES_MAX, { sourceMap: false });
+  const name = sites.find((site) => site.scriptId === scriptId)?.scriptName ?? "";
+  if (name.startsWith("file:")) urls.set(scriptId, name);
+  else if (isFilePath(name)) urls.set(scriptId, pathToFileURL(name).href);
+  else for (const script of scriptNames()) urls.set(script.scriptId, script.url);
 }
 
 /**
@@ -151,6 +163,12 @@ function listedFile(located: LocatedFunction, inspector: Inspector): Script | un
   const script = plainFile(located);
   if (script !== undefined) inspector.stopDebugging();
   return script;
+}
+
+/** Returns a TypeScript file as the hooks of `volley run` or Node itself have compiled it. The caller verifies that. */
+function compiledTypeScript(url: string): string | undefined {
+  if (!/\.[cm]?ts$/.test(url)) return undefined;
+  return hooksSource(url) ?? strippedByNode(sourceOnDisk(scriptPath(url)));
 }
 
 export function sourceOnDisk(path: string): string | undefined {

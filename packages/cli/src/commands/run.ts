@@ -50,5 +50,5 @@ async function run(script: string, args: string[], options: RunOptions): Promise
   const { master, profile } = options;
   if (master !== undefined) parseMaster(master);
   const env = { ...(master !== undefined && { VOLLEY_MASTER: master }), ...(profile && { VOLLEY_PROFILE: "true" }) };
-  process.exitCode = await runScript(script, args, env, nodeFlags(options));
+  await runScript(script, args, { env, nodeFlags: nodeFlags(options) });
 }

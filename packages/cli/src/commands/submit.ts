@@ -73,5 +73,5 @@ async function submit(script: string, args: string[], flags: Flags): Promise<voi
     VOLLEY_KUBERNETES_POD_TEMPLATE: flags.podTemplate && resolve(flags.podTemplate),
     VOLLEY_DYNAMIC_ALLOCATION: isDynamic ? JSON.stringify({ minExecutors, maxExecutors }) : undefined,
   }).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
-  process.exitCode = await runScript(script, args, Object.fromEntries(variables));
+  await runScript(script, args, { env: Object.fromEntries(variables), outlivesScript: true });
 }
