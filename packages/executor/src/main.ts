@@ -1,9 +1,9 @@
 /**
  * Entry point of an executor process, and the only module that reads its environment. A local master starts it with an
- * IPC channel and sends the configuration, including secrets, as the first message.
+ * IPC channel and sends the configuration, including secrets, as a message.
  *
- * To minimize startup time, the first slot thread starts as soon as the configuration arrives, while the HTTP modules
- * load in parallel.
+ * The first slot thread starts as soon as its settings arrive, while the HTTP modules load. A local master sends those
+ * settings ahead, while its driver is still starting to listen.
  */
 
 import { rmdirSync } from "node:fs";
@@ -11,10 +11,10 @@ import { constants } from "node:os";
 import { parentPort } from "node:worker_threads";
 import type { Failure } from "@volley/engine/lib/errors.js";
 import { memoryLimits } from "@volley/engine/lib/memory/executor-size.js";
-import type { ExecutorConfig, FromExecutor } from "@volley/engine/wire/executor-config.js";
+import type { ExecutorConfig, FromExecutor, SlotSettings } from "@volley/engine/wire/executor-config.js";
 import { machineMiB } from "@volley/storage/host/machine-memory.js";
 import { removeDirectorySync } from "@volley/storage/local/remove-directory.js";
-import type { Executor } from "./executor.js";
+import type { Executor, ExecutorDependencies } from "./executor.js";
 import { OutputRelay } from "./pool/output-relay.js";
 import { ProgramStore } from "./pool/program-store.js";
 import { SlotPool } from "./pool/slot-pool.js";
@@ -38,6 +38,7 @@ const CONFIG_LIMIT_MS = 30_000;
 let executor: Executor | undefined;
 let output: OutputRelay | undefined;
 let started = false;
+let prepared: Promise<Prepared> | undefined;
 
 if (parentPort !== null) actAsChildProcess(parentPort);
 
@@ -46,6 +47,7 @@ process.on("message", (message) => {
   if (type === "stop") return stopNow();
   if (type === "leave") return leave();
   if (type === "outputWritten") return output?.confirm();
+  if (type === "prepare") prepared ??= prepare(config as SlotSettings);
   if (type !== "config" || started) return;
   started = true;
   clearTimeout(configTimeout);
@@ -72,7 +74,11 @@ if (process.send === undefined) {
   process.exit(1);
 }
 
-async function start(config: ExecutorConfig): Promise<void> {
+interface Prepared extends Pick<ExecutorDependencies, "pool" | "programs" | "memoryCells" | "limits"> {
+  readonly Executor: typeof Executor;
+}
+
+async function prepare(config: SlotSettings): Promise<Prepared> {
   const memoryCells = new Int32Array(new SharedArrayBuffer(MEMORY_BYTES));
   const programs = new ProgramStore();
   // Starting the threads needs only a few fields. The whole configuration is validated before any other use.
@@ -100,14 +106,17 @@ async function start(config: ExecutorConfig): Promise<void> {
     },
     programs,
   );
+  const { Executor } = await import("./executor.js");
+  return { Executor, pool, programs, memoryCells, limits };
+}
+
+async function start(config: ExecutorConfig): Promise<void> {
+  const { Executor, limits, ...parts } = await (prepared ?? prepare(config));
   const { ExecutorConfigSchema } = await import("@volley/engine/wire/executor-config.js");
   const checked = ExecutorConfigSchema.parse(config);
-  const { Executor } = await import("./executor.js");
   executor = new Executor({
+    ...parts,
     config: checked,
-    pool,
-    programs,
-    memoryCells,
     // Under a debugger, the memory of this process includes the driver's.
     limits: isDebugged() ? { ...limits, rssLimitBytes: Number.POSITIVE_INFINITY } : limits,
     isDriverAlive: () => process.connected,

@@ -18,7 +18,7 @@
  * If the channel closes, the driver is gone. The executor exits immediately, removing `localDir` and then
  * `applicationDir` if it is empty.
  */
-import { z } from "zod";
+import * as z from "zod";
 import { ERRORS, type ErrorCode } from "../lib/errors.js";
 import { TlsSchema } from "./tls.js";
 
@@ -102,7 +102,21 @@ export const ExecutorConfigSchema = z.strictObject({
 });
 export type ExecutorConfig = z.infer<typeof ExecutorConfigSchema>;
 
+const SlotSettingsSchema = ExecutorConfigSchema.pick({
+  executorId: true,
+  localDir: true,
+  remote: true,
+  terminals: true,
+  preloads: true,
+  slots: true,
+  memoryBytes: true,
+  slotHeapMiB: true,
+});
+/** What an executor needs to start its first slot. A local master knows that before its driver listens. */
+export type SlotSettings = z.infer<typeof SlotSettingsSchema>;
+
 export const ToExecutorSchema = z.discriminatedUnion("type", [
+  z.strictObject({ type: z.literal("prepare"), config: SlotSettingsSchema }),
   z.strictObject({ type: z.literal("config"), config: ExecutorConfigSchema }),
   z.strictObject({ type: z.literal("stop"), reason: z.string().max(4096) }),
   z.strictObject({ type: z.literal("leave") }),

@@ -37,7 +37,7 @@ import { WARNING_CODES } from "../lib/warning-codes.js";
 import { CallNodesSchema } from "./call-tree-schema.js";
 import { MEMO_FILES_MAX, PERMITS_MAX, READ_AHEAD_MAX, STACK_FRAMES_MAX } from "./limits.js";
 
-export const WIRE_VERSION = 55;
+export const WIRE_VERSION = 56;
 /** The maximum number of metrics per task. Tasks have a few dozen, and the driver retains them with its events. */
 const METRICS_MAX = 256;
 /** A report may have one further warning for each code. The limit is fixed, so that a new code does not change the protocol. */

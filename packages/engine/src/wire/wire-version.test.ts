@@ -67,6 +67,7 @@ const VERSION_TO_HASH: Readonly<Record<number, string>> = {
   53: "c746242a6be7c8cc",
   54: "c77e84296c522dba",
   55: "249e516a066c5421",
+  56: "db47d339572c309b",
 };
 
 /**

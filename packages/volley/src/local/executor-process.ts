@@ -13,7 +13,12 @@ import { writeIgnoringErrors, writeStderr } from "@volley/driver/observe/write-s
 import type { ExecutorExit, ExecutorListener } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { VolleyError } from "@volley/engine/lib/errors.js";
 import { type ExecutorSize, sharedPools } from "@volley/engine/lib/memory/executor-size.js";
-import { type ExecutorConfig, FromExecutorSchema, type ToExecutor } from "@volley/engine/wire/executor-config.js";
+import {
+  type ExecutorConfig,
+  FromExecutorSchema,
+  type SlotSettings,
+  type ToExecutor,
+} from "@volley/engine/wire/executor-config.js";
 import { executorDeath } from "./executor-death.js";
 import { ExecutorThread } from "./executor-thread.js";
 import { addressSpaceFlags, executorEnvironment, executorNodeFlags } from "./node-flags.js";
@@ -135,6 +140,11 @@ export class ExecutorProcess {
   /** By default, the parent may exit while the executor is running. */
   keepParentAlive(): void {
     this.#child.ref();
+  }
+
+  /** Lets the executor start its first slot and load its server before it is configured. */
+  prepare(config: SlotSettings): void {
+    this.#send({ type: "prepare", config });
   }
 
   configure(config: ExecutorConfig, watch: ProcessListener): void {

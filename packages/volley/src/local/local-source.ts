@@ -4,6 +4,7 @@ import { join } from "node:path";
 import type { ClusterManager, ExecutorStartOptions } from "@volley/driver/runtime/executors/cluster-manager.js";
 import { within } from "@volley/driver/runtime/executors/within.js";
 import { slotPreloads } from "@volley/engine/closure/known-values.js";
+import type { SlotSettings } from "@volley/engine/wire/executor-config.js";
 import type { Certificates } from "@volley/engine/wire/tls.js";
 import {
   applicationDirectoryName,
@@ -41,20 +42,21 @@ export class LocalSource implements ClusterManager {
   readonly directory: string;
   readonly #options: LocalSourceOptions;
   readonly #running = new Map<string, ExecutorProcess>();
-  /** Prestarted processes that have not been configured yet. */
-  readonly #waiting: ExecutorProcess[] = [];
+  /** Prestarted processes that have not been configured yet, by the ids that the driver gives out first. */
+  readonly #waiting = new Map<string, ExecutorProcess>();
 
   /** Starts `prestarted` processes immediately, so that they load in parallel with the driver's server. */
   constructor(options: LocalSourceOptions, prestarted: number) {
     this.#options = options;
     this.directory = join(options.parentDir, applicationDirectoryName());
     try {
-      for (let index = 0; index < prestarted; index++) this.#waiting.push(this.#startExecutor());
+      for (let index = 0; index < prestarted; index++) this.#waiting.set(String(index), this.#startExecutor());
       removeStaleDirectories(options.parentDir);
       // Created last: the executors already know the path, so they can remove it if this process is killed.
       createApplicationDirectory(this.directory);
+      for (const [executorId, each] of this.#waiting) each.prepare(this.#slotSettings(executorId));
     } catch (error) {
-      for (const each of this.#waiting) each.killGroup();
+      for (const each of this.#waiting.values()) each.killGroup();
       throw error;
     }
   }
@@ -64,28 +66,35 @@ export class LocalSource implements ClusterManager {
     return new ExecutorProcess(entry, this.directory, { slots, memoryMiB }, { isInThread: this.#options.debug });
   }
 
+  #slotSettings(executorId: string): SlotSettings {
+    return {
+      executorId,
+      slots: this.#options.slots,
+      memoryBytes: this.#options.memoryMiB * (1 << 20),
+      terminals: driverTerminals(),
+      preloads: slotPreloads,
+      localDir: join(this.directory, `executor-${executorId}`),
+    };
+  }
+
   start(request: ExecutorStartOptions, watch: ProcessListener): void {
-    const { slots, memoryMiB, decommissionMs, host, tls } = this.#options;
-    const started = this.#waiting.shift() ?? this.#startExecutor();
+    const { decommissionMs, host, tls } = this.#options;
+    const started = this.#waiting.get(request.executorId) ?? this.#startExecutor();
+    this.#waiting.delete(request.executorId);
     this.#running.set(request.executorId, started);
     void started.ended.then(() => {
       if (this.#running.get(request.executorId) === started) this.#running.delete(request.executorId);
     });
     started.configure(
       {
+        ...this.#slotSettings(request.executorId),
         driverUrl: request.driverUrl,
         applicationId: request.applicationId,
         secret: request.secret,
-        executorId: request.executorId,
         incarnation: request.incarnation,
-        slots,
-        memoryBytes: memoryMiB * (1 << 20),
         host,
         ...(tls === undefined ? {} : { tls }),
         decommissionMs,
-        terminals: driverTerminals(),
-        preloads: slotPreloads,
-        localDir: join(this.directory, `executor-${request.executorId}`),
         applicationDir: this.directory,
       },
       watch,
@@ -126,6 +135,6 @@ export class LocalSource implements ClusterManager {
   }
 
   #all(): readonly ExecutorProcess[] {
-    return [...this.#running.values(), ...this.#waiting];
+    return [...this.#running.values(), ...this.#waiting.values()];
   }
 }
