@@ -76,6 +76,7 @@ export const COMMANDS = {
     startup: withParts({
       imports: command("imports and a small script", "node bench/startup/imports.mjs"),
       "first-answer": command("the time from the tarball to a first answer", "run bench/startup/first-answer.ts"),
+      "fixed-costs": command("small scripts, and rounds over a cache", "run bench/startup/fixed-costs.ts"),
     }),
     cluster: withParts({
       external: command("external executors and encryption", "run bench/cluster/external.ts"),
