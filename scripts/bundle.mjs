@@ -11,7 +11,9 @@
  * - `cli.cjs`: the entry of the `volley` command, which `bin/volley.js` imports
  * - `ui/ui.js`, `ui/ui.css`: the web UI's browser code, which the driver reads only to serve it or to write a report
  * - `entries/<name>.cjs`: the entries of the processes and threads that Volley starts
+ * - `entries/rare-<name>.cjs`: packages that the other bundles load on first use
  * - `entries/library-<name>.cjs`: loads a library's bundle in a slot
+ * - `code/library-sql.cjs`: the bundle that slots load instead of `code/sql.cjs`
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -20,6 +22,7 @@ import { build } from "esbuild";
 import { parseSync } from "vite";
 import { bundledDuckDb } from "./patches/duckdb.mjs";
 import { undiciPatches } from "./patches/plugin.mjs";
+import { RARE_PROGRAMS, rareCode } from "./patches/rare-code.mjs";
 import { esbuildTaskCode, REGISTRY, taskCodeDirectories } from "./task-code/register.mjs";
 import { bundledPackages, licenseTexts, sbom } from "./third-party.mjs";
 import {
@@ -39,6 +42,9 @@ const PROGRAMS = {
   slot: "packages/executor/src/slot/slot-worker.ts",
   launcher: "packages/volley/src/cluster/launcher.ts",
 };
+
+/** Most of this library runs only on the driver, so slots have a bundle of their own. See `bundleForSlots`. */
+const SPLIT_LIBRARY = "sql";
 
 /** The WebAssembly files of bundled packages, which read them from the directory of the bundle. */
 const WASM_FILES = ["@foxglove/wasm-bz2/wasm/module.wasm", "parquet-wasm/node/parquet_wasm_bg.wasm"];
@@ -120,6 +126,10 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
     bundles.push(await bundleMain(out, [...coreModules], Object.keys(libraries), taskCode));
     for (const [name, source] of Object.entries(PROGRAMS))
       bundles.push(await bundleProgram(out, name, source, name === "slot" ? [esbuildTaskCode(taskCode)] : []));
+    for (const { name, specifier, source = specifier, exports } of RARE_PROGRAMS) {
+      const stdin = { contents: `export { ${exports.join(", ")} } from "${source}";`, resolveDir: ROOT };
+      bundles.push(await bundleProgram(out, name, { stdin }, []));
+    }
     await writeEntry(join(out, "entries/import-meta.js"), "esm", ["export const { resolve } = import.meta;"]);
     await writeBootScript(out);
     bundles.push(await bundleUi(out));
@@ -139,11 +149,13 @@ export async function bundle({ dist = DIST, libraries = LIBRARY_ENTRIES } = {}) 
 /** The files that the main entry loads or starts, relative to `dist`. Those of the `volley` command are not among them. */
 function runtimeFiles(libraries, taskCode) {
   const inSlots = libraries.filter((name) => taskCode.has(name) && name !== "extend");
+  const isSplit = (name) => name === SPLIT_LIBRARY;
+  const programs = [...Object.keys(PROGRAMS), ...RARE_PROGRAMS.map(({ name }) => name)];
   return [
-    ...["volley", "upload", ...Object.keys(PROGRAMS), ...libraries].map((name) => `code/${name}.cjs`),
-    ...["boot", ...Object.keys(PROGRAMS), ...inSlots.map((name) => `library-${name}`)].map(
-      (name) => `entries/${name}.cjs`,
+    ...["volley", "upload", ...programs, ...libraries, ...inSlots.filter(isSplit).map((name) => `library-${name}`)].map(
+      (name) => `code/${name}.cjs`,
     ),
+    ...["boot", ...programs, ...inSlots.map((name) => `library-${name}`)].map((name) => `entries/${name}.cjs`),
     ...[...libraries, "internal"].map((name) => `libraries/${name}.cjs`),
     ...WASM_FILES.map((file) => `code/${basename(file)}`),
     ...["upload.cjs", "entries/import-meta.js", "ui/ui.js", "ui/ui.css"],
@@ -189,8 +201,21 @@ async function bundleLibrary(out, name, libraries, taskCode) {
   if (name === "extend") return bundleExtend(out, libraries[name], plugins);
   const code = await bundleCode(out, name, { entryPoints: [libraries[name]] }, plugins);
   await writePublicEntries(out, `libraries/${name}`, code, code.exports, { shared: sharedModulesOf(code) });
-  if (taskCode.has(name)) await writeSlotEntry(out, code);
+  if (name === SPLIT_LIBRARY) await writeSlotEntry(out, name, await bundleForSlots(out, libraries[name], plugins));
+  else if (taskCode.has(name)) await writeSlotEntry(out, name, code);
   return code;
+}
+
+/** This bundle evaluates the modules in `task/` and the error codes when it is loaded, and the others only in `wholeLibrary`. */
+function bundleForSlots(out, entry, plugins) {
+  const resolveDir = join(ROOT, dirname(entry));
+  const taskModules = readdirSync(join(resolveDir, "task")).filter((file) => /(?<!\.test)\.ts$/.test(file));
+  const contents = [
+    ...taskModules.map((file) => `require("./task/${file}");`),
+    `require("volley/extend").defineErrors(require("./error-codes.ts").ERROR_CODES);`,
+    `export const wholeLibrary = () => require("./${basename(entry)}");`,
+  ].join("\n");
+  return bundleCode(out, `library-${SPLIT_LIBRARY}`, { stdin: { contents, resolveDir } }, plugins);
 }
 
 /**
@@ -241,11 +266,11 @@ function sharedModule(id, expression) {
 }
 
 /** Writes the entry through which `packages/extend/src/task/load-library.ts` loads a library with the slot's modules. */
-function writeSlotEntry(out, { name, hash, imports }) {
+function writeSlotEntry(out, library, { name, hash, imports }) {
   const shared = imports
     .filter((id) => id === REGISTRY || /^volley($|\/)/.test(id))
     .map((id) => sharedModule(id, `resolve("${id}")`));
-  return writeEntry(join(out, `entries/library-${name}.cjs`), "cjs", [
+  return writeEntry(join(out, `entries/library-${library}.cjs`), "cjs", [
     `import { entryMeta } from "./scripts/loader/entry-meta.ts";`,
     `import { isolateZod } from "./scripts/loader/isolate-zod.ts";`,
     `import { lazyModule } from "./scripts/loader/lazy-module.ts";`,
@@ -289,7 +314,7 @@ function shareModules(library, libraries) {
 
 /** Cluster hosts download everything in `entries`, so a program that they do not need goes to another `directory`. */
 async function bundleProgram(out, name, source, plugins, directory = "entries") {
-  const code = await bundleCode(out, name, { entryPoints: [source] }, plugins);
+  const code = await bundleCode(out, name, typeof source === "string" ? { entryPoints: [source] } : source, plugins);
   // CommonJS, because a process or thread whose first file is an ES module starts 10 ms later.
   const bundle = posix.relative(directory, `code/${name}.cjs`);
   await writeEntry(join(out, directory, `${name}.cjs`), "cjs", [
@@ -354,8 +379,14 @@ async function bundleCode(out, name, input, plugins = []) {
     sourcemap: "external",
     sourcesContent: false,
     metafile: true,
-    plugins: [...plugins, undiciPatches, bundledDuckDb],
-    define: { ...options.define, "import.meta.url": "__entryMeta.url", "import.meta.resolve": "__entryMeta.resolve" },
+    plugins: [...plugins, ...(name.startsWith("rare-") ? [] : [rareCode]), undiciPatches, bundledDuckDb],
+    define: {
+      ...options.define,
+      "import.meta.url": "__entryMeta.url",
+      "import.meta.resolve": "__entryMeta.resolve",
+      // With this, undici leaves out its second, experimental parser.
+      esbuildDetection: '"bundled"',
+    },
     // Code from V8's cache cannot call `import()`. Lazy modules stay in the same file, and external ones use `require`.
     supported: { "dynamic-import": false },
     banner: { js: HEAD },

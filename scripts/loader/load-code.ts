@@ -107,8 +107,8 @@ function saveLater(script: Script, save: (data: Buffer) => void): void {
     atLoad = undefined;
   };
   setTimeout(write, isMainThread ? MAIN_WRITES_AFTER_MS : WORKER_WRITES_AFTER_MS).unref();
-  // A terminated worker has no exit event.
-  if (isMainThread) runAtExit(write);
+  // A short script ends before the timer. Its slots exit when they are idle, and only a terminated one has no exit event.
+  runAtExit(write);
 }
 
 /** All entries share one listener, because each has its own copy of this module and Node warns at eleven listeners. */

@@ -6,9 +6,16 @@
 import api from "undici/lib/api/index.js";
 import errors from "undici/lib/core/errors.js";
 import Dispatcher from "undici/lib/dispatcher/dispatcher.js";
-import Pool from "undici/lib/dispatcher/pool.js";
+import UndiciPool from "undici/lib/dispatcher/pool.js";
 
 // undici's index.js does the same.
 Object.assign(Dispatcher.prototype, api);
 
-export { Dispatcher, errors, Pool };
+/** Volley's servers speak only HTTP/1.1, so the bundles leave out the client of HTTP/2. A proxy must not be offered it either. */
+export class Pool extends UndiciPool {
+  constructor(origin, options) {
+    super(origin, { ...options, allowH2: false });
+  }
+}
+
+export { Dispatcher, errors };

@@ -1,4 +1,4 @@
-/** Replaces undici's entry point where it is imported dynamically, so that only outside requests load the proxy agents. */
+/** What outside requests need of undici. They import it dynamically, and get a bundle of their own, which has HTTP/2. */
 import "./undici-pool.mjs";
 import EnvHttpProxyAgent from "undici/lib/dispatcher/env-http-proxy-agent.js";
 

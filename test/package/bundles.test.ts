@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { bundledPackages } from "../../scripts/third-party.mjs";
@@ -34,13 +34,59 @@ describe("the bundled programs", () => {
     expect([hasPreact("ui"), hasPreact("volley")]).toEqual([true, false]);
   });
 
-  it("fastify is bundled with its logger, schema compilers and request injection", () => {
-    for (const program of ["volley", "executor"]) {
-      const names = packagesIn(program).map((directory) => directory.split("/").at(-1));
-      expect(names).toEqual(
-        expect.arrayContaining(["pino", "ajv", "fast-json-stringify", "semver", "light-my-request"]),
-      );
-    }
+  it.each(["volley", "executor"])("%s has none of the packages that it never or rarely runs", (program) => {
+    const unused = /\/(pino|ajv|semver|light-my-request|prom-client|tar|acorn-typescript)$/;
+    expect(packagesIn(program).filter((name) => unused.test(name))).toEqual([]);
+    const { sources } = readJson<{ sources: string[] }>(join(CODE, `${program}.cjs.map`));
+    expect(
+      sources.filter((source) => /client-h2\.js$|locales\/(?!en\.js)/.test(source) && !/^unused:/.test(source)),
+    ).toEqual([]);
+  });
+
+  // Scripts pay for each of these bytes. Before you raise a limit, see whether the new code belongs in rare-code.mjs.
+  it.each(
+    Object.entries({
+      volley: 3_300,
+      executor: 1_350,
+      slot: 1_150,
+      cli: 650,
+      extend: 125,
+      schema: 70,
+      formats: 920,
+      sql: 1_700,
+      "library-sql": 1_800,
+      streaming: 380,
+      ml: 550,
+      graph: 65,
+      mapreduce: 20,
+      postgres: 80,
+      consensus: 1_050,
+      cluster: 250,
+    }),
+  )("%s has at most %i kB", (bundle, limit) => {
+    expect(statSync(join(CODE, `${bundle}.cjs`)).size / 1000).toBeLessThan(limit);
+  });
+
+  it("a slot evaluates the planner of SQL only if a function uses one of the library's exports", () => {
+    const script = `import { VolleyContext } from "volley"; import { SqlSession, col } from "volley/sql";
+      const vc = await VolleyContext.create({ master: "local[1]" });
+      const rows = await (await SqlSession.create(vc)).createDataFrame([{ n: 1 }]).rdd();
+      const hasPlanner = () => {
+        const session = new (process.getBuiltinModule("node:inspector").Session)();
+        session.connect();
+        let found;
+        session.post("Runtime.evaluate", { expression: "Object.prototype" }, (_, { result }) =>
+          session.post("Runtime.queryObjects", { prototypeObjectId: result.objectId }, (_, { objects }) => {
+            const functionDeclaration = 'function () { return this.some((each) => { try { return Object.hasOwn(each, "withColumnsRenamed") && each.constructor.name.endsWith("DataFrame"); } catch {} }); }';
+            session.post("Runtime.callFunctionOn", { objectId: objects.objectId, functionDeclaration }, (_, { result }) => (found = result.value));
+          }));
+        return found;
+      };
+      const before = await rows.map(() => hasPlanner()).collect();
+      const after = await rows.map(() => typeof col("n").plus === "function" && hasPlanner()).collect();
+      await vc.stop();
+      console.log(JSON.stringify([before, after]));`;
+    expect(run(script)).toEqual([[false], [true]]);
   });
 
   it("the SBOM and the license file list exactly the bundled packages", () => {

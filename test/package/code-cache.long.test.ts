@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { DIST } from "../../scripts/workspace.mjs";
 
@@ -83,6 +83,16 @@ describe("the code cache", () => {
       return statSync(caches()[0]).size;
     };
     expect(sizeAfter(8)).toBeGreaterThan(0.95 * sizeAfter(0));
+  });
+
+  it("is written for the executor and the slot too, however short the first run is", () => {
+    const script = `import { VolleyContext } from "./index.js";
+      const vc = await VolleyContext.create({ master: "local[1]" });
+      await vc.range(0, 1).count();
+      await vc.stop();`;
+    execFileSync(process.execPath, ["--input-type=module", "--eval", script], { cwd: directory });
+    const programs = caches().flatMap((path) => /^(\w+)-.*\.bin$/.exec(basename(path))?.[1] ?? []);
+    expect(programs.sort()).toEqual(["executor", "slot", "volley"]);
   });
 
   it("has one file for each set of V8 flags", () => {

@@ -6,7 +6,7 @@
 import * as layout from "../src/task/kernel/layout";
 
 export const QUOTE = 34;
-export const BACKSLASH = 92;
+const BACKSLASH = 92;
 const SPACE = 32;
 const PLUS = 43;
 const MINUS = 45;

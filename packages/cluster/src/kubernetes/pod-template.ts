@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { V1Pod } from "@kubernetes/client-node";
 import { VolleyError } from "@volley/engine/lib/errors.js";
-import { z } from "zod";
+import * as z from "zod";
 
 const Container = z.looseObject({
   command: z.array(z.string()).optional(),

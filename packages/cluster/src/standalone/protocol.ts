@@ -3,7 +3,7 @@
  * never dials anyone. Instead, it holds a heartbeat that has `wait: true` until it has news or `LONG_POLL_MS` is over.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { ApplicationState, WorkerOrder } from "./core/state.js";
 
 export const LONG_POLL_MS = 2_000;

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { INT32_MAX } from "@volley/engine/lib/math/int32.js";
-import { z } from "zod";
+import * as z from "zod";
 import { volleyError } from "../errors.js";
 import type { ReadOptions, RequestOptions } from "./options.js";
 import type { StateMachine } from "./state-machine.js";

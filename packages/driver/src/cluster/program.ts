@@ -49,7 +49,9 @@ export function bootScript(): string {
 export async function packProgram(): Promise<Buffer> {
   const dist = distDirectory();
   const entries = readdirSync(join(dist, "entries")).filter((name) => name !== "boot.cjs");
-  const bundles = entries.map((name) => `code/${name.replace(/^library-/, "")}`);
+  // Slots use a library's one bundle, unless it has another for them.
+  const bundleOf = (name: string) => (existsSync(join(dist, "code", name)) ? name : name.replace(/^library-/, ""));
+  const bundles = entries.map((name) => `code/${bundleOf(name)}`);
   const modules = ["code/module.wasm", "code/parquet_wasm_bg.wasm"];
   const names = [...entries.map((name) => `entries/${name}`), ...bundles, ...modules];
   // The package's manifest makes Node treat `.js` entries as ES modules.

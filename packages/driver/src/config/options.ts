@@ -13,7 +13,7 @@ import { WARNING_CODES, WARNINGS } from "@volley/engine/lib/warning-codes.js";
 import { AzureOptionsSchema, GcsOptionsSchema, S3OptionsSchema } from "@volley/engine/wire/store-settings.js";
 import { CertificatesSchema } from "@volley/engine/wire/tls.js";
 import { startsWithTilde, TILDE_HINT } from "@volley/storage/listing/input-paths.js";
-import { z } from "zod";
+import * as z from "zod";
 import type { VolleyOptions } from "./volley-options.js";
 
 interface OptionRow<S extends z.ZodType, D> {

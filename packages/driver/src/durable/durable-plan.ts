@@ -1,6 +1,6 @@
 /** What `durable` stores beside its rows, so that another application can tell whether they are its own. */
 
-import { z } from "zod";
+import * as z from "zod";
 
 export const PLAN_FORMAT = "volley-durable/3";
 /** The version of the descriptions of DataFrames in a fingerprint. */

@@ -7,7 +7,7 @@
  */
 import type { WarningCode } from "@volley/engine/lib/warning-codes.js";
 import { CallNodesSchema } from "@volley/engine/wire/call-tree-schema.js";
-import { z } from "zod";
+import * as z from "zod";
 
 const count = z.number().int().min(0);
 const text = z.string();

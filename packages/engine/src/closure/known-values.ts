@@ -11,7 +11,9 @@ const valueToName = new WeakMap<object, string>();
 /** Starts the name of a value that `vc.setup` has returned. Its id and path follow as JSON. */
 export const SETUP_PREFIX = "setup:";
 const LIBRARY_SEPARATOR = "#";
-let loadLibrary: ((library: string) => void) | undefined;
+/** Loads a library until `isDone` is true, and thereby registers its values. */
+type LibraryLoader = (library: string, isDone: () => boolean) => void;
+let loadLibrary: LibraryLoader | undefined;
 
 /** Registers a Volley function, class or object under a name, and returns it. */
 export function registerValue<T extends object>(name: string, value: T): T {
@@ -44,8 +46,8 @@ function addName(name: string, value: object): void {
   if (!valueToName.has(value)) valueToName.set(value, name);
 }
 
-/** Sets the function that loads a library, and thereby registers its values, when one of them is first looked up. */
-export function setLibraryLoader(load: (library: string) => void): void {
+/** Sets the function that is called when a value of a library is looked up and missing. */
+export function setLibraryLoader(load: LibraryLoader): void {
   loadLibrary = load;
 }
 
@@ -59,7 +61,8 @@ export function registeredName(value: object): string | undefined {
 }
 
 export function registeredValue(name: string): object {
-  if (!nameToValue.has(name) && isLibraryName(name)) loadLibrary?.(name.slice(0, name.indexOf(LIBRARY_SEPARATOR)));
+  if (!nameToValue.has(name) && isLibraryName(name))
+    loadLibrary?.(name.slice(0, name.indexOf(LIBRARY_SEPARATOR)), () => nameToValue.has(name));
   const value = nameToValue.get(name);
   assert(value !== undefined, `${name} is registered in this process`);
   return value;

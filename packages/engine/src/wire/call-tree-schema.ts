@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { CALL_NODES_MAX, FRAME_KINDS, FRAME_TEXT_MAX } from "../lib/call-tree.js";
 
 const count = z.number().int().min(0);

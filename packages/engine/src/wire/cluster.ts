@@ -11,7 +11,7 @@
  * - POST /v1/files: FileRequest + frames -> FileReply + frames (the driver's files that jobs read and write)
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import { CrashReportSchema } from "./crash-report.js";
 import { FailureSchema } from "./messages.js";
 

@@ -3,7 +3,7 @@
  * the executor dies, the process that started it reads the file to find out what was using the memory, and for which
  * task.
  */
-import { z } from "zod";
+import * as z from "zod";
 
 export const CRASH_REPORT_FILE = "crash-report.json";
 /**

@@ -12,8 +12,18 @@ export const SERVER_OPTIONS = {
   headersTimeout: 8_000,
 } as const;
 
+function noSchemas(): never {
+  throw new Error("routes validate their messages with zod");
+}
+
+/** For every use of fastify. Otherwise it loads ajv and fast-json-stringify, which the bundles leave out. */
+export const WITHOUT_SCHEMAS = {
+  schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
+} as const;
+
 /** For fastify. */
 export const APP_OPTIONS = {
+  ...WITHOUT_SCHEMAS,
   logger: false,
   /** A body may take any time while it makes progress, so each server must call `closeStalledBodies`. */
   requestTimeout: 0,

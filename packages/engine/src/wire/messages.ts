@@ -29,7 +29,7 @@
  * - POST /v1/calls: CallsRequest -> CallsReply (rate limits, progress and memoized files of asynchronous operators)
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import { ERROR_CODE_PATTERN, ERROR_FIELDS_MAX, type ErrorCode, type SerializedError } from "../lib/errors.js";
 import { KEY_TYPE_LENGTH_MAX, KEY_TYPES_MAX } from "../lib/keys/key-types.js";
 import { TASK_FINDINGS_MAX, TASK_WARNINGS_MAX, WARNING_LENGTH_MAX } from "../lib/task-warnings.js";

@@ -1,6 +1,6 @@
 /** How to reach the cloud object stores: the user's options, and the resolved settings that the driver hands to executors. */
 
-import { z } from "zod";
+import * as z from "zod";
 
 const text = z
   .string()

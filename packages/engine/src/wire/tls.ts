@@ -4,7 +4,7 @@
  * required in either case.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import { pskClientOptions, pskServerOptions } from "./psk.js";
 
 const pem = z

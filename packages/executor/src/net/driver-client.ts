@@ -50,7 +50,7 @@ import {
 } from "@volley/engine/wire/store-settings.js";
 import { clientTls, tlsRejectionReason } from "@volley/engine/wire/tls.js";
 import { type Dispatcher, Pool } from "undici";
-import { z } from "zod";
+import * as z from "zod";
 import { isDebugged } from "../shared/debugging.js";
 import { errorOf } from "../shared/failure.js";
 import { allocateShared } from "../shared/shared-memory.js";

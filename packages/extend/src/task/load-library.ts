@@ -25,7 +25,12 @@ import "./splits.js";
 
 /** The exports of `entries/library-<name>.cjs`, which `scripts/bundle.mjs` writes next to the slot's entry. */
 interface LibraryEntry {
-  load(resolve: (specifier: string) => object): object;
+  load(resolve: (specifier: string) => object): Bundle;
+}
+
+/** The exports of a library, unless its bundle has evaluated only what tasks need. Then `wholeLibrary` returns them. */
+interface Bundle {
+  readonly wholeLibrary?: () => object;
 }
 
 const CORE = {
@@ -52,10 +57,19 @@ const modules = new Map<string, object>([
 
 /** Makes this thread load a library when a closure first refers to one of its registered values. */
 export function enableLibraries(): void {
-  setLibraryLoader((library) => void resolve(`volley/${library}`));
+  setLibraryLoader((library, isDone) => {
+    load(`volley/${library}`);
+    if (!isDone()) resolve(`volley/${library}`);
+  });
 }
 
 function resolve(specifier: string): object {
+  const bundle = load(specifier);
+  // The core answers every name with a stub.
+  return Object.hasOwn(bundle, "wholeLibrary") ? bundle.wholeLibrary!() : bundle;
+}
+
+function load(specifier: string): Bundle {
   let exports = modules.get(specifier);
   if (exports === undefined) {
     const entry = createRequire(import.meta.url)(`./library-${specifier.slice("volley/".length)}.cjs`) as LibraryEntry;

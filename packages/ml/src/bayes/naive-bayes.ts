@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Block, copyRow } from "../data/block.js";
 import { columnError, MAX_CLASSES } from "../data/columns.js";
 import { addInto, argMax, dot, forEachNonZero, sum, toArray, toRows, type Vector } from "../data/vector.js";

@@ -1,5 +1,5 @@
 import type { RDD } from "volley";
-import { z } from "zod";
+import * as z from "zod";
 import { columnError, MAX_CLASSES, readIndex, wrongSize } from "../data/columns.js";
 import type { Vector } from "../data/vector.js";
 import { sigmoid, softmax } from "../math/functions.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, type Numeric, readIndex, readWeight, toNumber, wrongValue } from "../data/columns.js";
 import { elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
 import { column, learnerColumns, parseParams, weightCol } from "../model/schemas.js";

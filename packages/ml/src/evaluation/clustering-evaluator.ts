@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Block, squaredDistanceOfRow } from "../data/block.js";
 import { columnError, MAX_CLASSES, type Numeric } from "../data/columns.js";
 import { addInto, dot, type VectorLike } from "../data/vector.js";

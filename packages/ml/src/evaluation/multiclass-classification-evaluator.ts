@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Numeric, readIndex, readVector, readWeight } from "../data/columns.js";
 import { addInto, dot, elementAt, sizeOf, sum, type Vector } from "../data/vector.js";
 import { column, learnerColumns, parseParams, weightCol } from "../model/schemas.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Numeric, readNumber, readTarget, readWeight } from "../data/columns.js";
 import { learnerColumns, parseParams, weightCol } from "../model/schemas.js";
 import type { Column } from "../model/types.js";

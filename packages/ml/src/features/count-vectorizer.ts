@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { compareIds, readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
 import { valueFeatures } from "../model/features.js";

@@ -1,5 +1,5 @@
 import murmurhash from "murmurhash";
-import { z } from "zod";
+import * as z from "zod";
 import { readStrings } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
 import { numberedFeatures } from "../model/features.js";

@@ -1,5 +1,5 @@
 import type { RDD } from "volley";
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, columnError, isMissing, readNumber } from "../data/columns.js";
 import { singleFeature } from "../model/features.js";
 import { defineModel } from "../model/kinds.js";

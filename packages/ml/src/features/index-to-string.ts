@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { type Numeric, readIndex } from "../data/columns.js";
 import { categoriesOf } from "../model/column-features.js";
 import { singleFeature, UNKNOWN_LABEL } from "../model/features.js";

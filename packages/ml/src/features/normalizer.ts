@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { readVector } from "../data/columns.js";
 import { isSparse, type Vector, type VectorLike } from "../data/vector.js";
 import { rescaled } from "../model/features.js";

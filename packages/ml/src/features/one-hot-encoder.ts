@@ -1,5 +1,5 @@
 import { INT32_MAX } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, columnError, isMissing, type Numeric, readIndex, toNumber } from "../data/columns.js";
 import { countIndices, type SparseVector } from "../data/vector.js";
 import { categoriesOf } from "../model/column-features.js";

@@ -1,5 +1,5 @@
 import { EigenvalueDecomposition } from "ml-matrix";
-import { z } from "zod";
+import * as z from "zod";
 import { columnError, readVector } from "../data/columns.js";
 import { argMax, dot, type VectorLike } from "../data/vector.js";
 import { normalize } from "../math/functions.js";

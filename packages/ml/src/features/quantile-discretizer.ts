@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, columnError, isMissing, type Row, readNumber, readPresent, wrongValue } from "../data/columns.js";
 import { chooseQuantiles } from "../math/value-sketch.js";
 import { createStage } from "../model/model.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { readStrings } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";

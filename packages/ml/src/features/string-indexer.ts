@@ -1,5 +1,5 @@
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import {
   asRow,
   columnError,

@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { z } from "zod";
+import * as z from "zod";
 import { wrongValue } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createModel } from "../model/model.js";

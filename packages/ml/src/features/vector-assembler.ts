@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { isMissing, type Numeric, type Row, readNumber, readPresent, readVector, wrongValue } from "../data/columns.js";
 import { forEachNonZero, isSparse, sizeOf, toArray, type Vector, type VectorLike } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";

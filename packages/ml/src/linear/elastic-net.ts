@@ -5,7 +5,7 @@
  */
 
 import type { RDD } from "volley";
-import { z } from "zod";
+import * as z from "zod";
 import { type Evaluation, minimize } from "../math/minimize.js";
 import { fraction, supervisedColumns } from "../model/schemas.js";
 import type { LearnerParams } from "../model/types.js";

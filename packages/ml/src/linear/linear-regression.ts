@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { dot, zeros } from "../data/vector.js";
 import type { Evaluation } from "../math/minimize.js";
 import { defineModel } from "../model/kinds.js";

@@ -1,4 +1,4 @@
-import { z } from "zod";
+import * as z from "zod";
 import { MAX_CLASSES } from "../data/columns.js";
 import { dot, sum, toRows, zeros } from "../data/vector.js";
 import { sigmoid, softmax } from "../math/functions.js";

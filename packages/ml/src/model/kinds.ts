@@ -2,7 +2,7 @@
 
 import { type RDD, VolleyError } from "volley";
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import type { Row } from "../data/columns.js";
 import type { ColumnSize, Features } from "./features.js";
 

@@ -2,7 +2,7 @@
 
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import type { ModelData } from "./kinds.js";
 
 export const column = z

@@ -3,7 +3,7 @@
 import { VolleyError } from "volley";
 import { checkOptions, userFunctionError } from "volley/extend";
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import { readPresent } from "../data/columns.js";
 import { unknownColumn } from "./features.js";
 import { damagedModel, defineModel, type ModelData } from "./kinds.js";

@@ -1,5 +1,5 @@
 import type { RddLike } from "volley/extend";
-import { z } from "zod";
+import * as z from "zod";
 import { idKey } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";

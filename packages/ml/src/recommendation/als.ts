@@ -1,7 +1,7 @@
 import { RDD } from "volley";
 import type { RddLike } from "volley/extend";
 import { requireRdd } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, type Id, idKey, type Numeric, type Row, readId } from "../data/columns.js";
 import { dot } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";

@@ -1,7 +1,7 @@
 import type { ActionOptions, RDD } from "volley";
 import type { RddLike } from "volley/extend";
 import { requireRdd } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, type Row } from "../data/columns.js";
 import type { SparseVector, VectorLike } from "../data/vector.js";
 import { numberedFeatures } from "../model/features.js";

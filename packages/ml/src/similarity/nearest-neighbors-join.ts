@@ -3,7 +3,7 @@
 import { RDD, TaskContext, VolleyError } from "volley";
 import { type Batch, declareFacts, mapBatchesAsync, replicate } from "volley/extend";
 import { withOwnRows } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import type { VectorLike } from "../data/vector.js";
 import { forEachCandidate, meanOf, packTile, type Tile } from "../math/tile-product.js";
 import { column, parseParams } from "../model/schemas.js";

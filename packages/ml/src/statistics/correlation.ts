@@ -1,6 +1,6 @@
 import type { ActionOptions } from "volley";
 import type { RddLike } from "volley/extend";
-import { z } from "zod";
+import * as z from "zod";
 import type { VectorLike } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
 import type { Column } from "../model/types.js";

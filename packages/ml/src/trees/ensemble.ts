@@ -1,6 +1,6 @@
 /** The parameters and the model data that decision trees, forests and boosted trees share. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { type Vector, zeros } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
 import type { RowTransform } from "../model/kinds.js";

@@ -1,5 +1,5 @@
 import type { RDD } from "volley";
-import { z } from "zod";
+import * as z from "zod";
 import { sum, zeros } from "../data/vector.js";
 import { normalize } from "../math/functions.js";
 import { defineModel } from "../model/kinds.js";

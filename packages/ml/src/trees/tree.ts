@@ -1,6 +1,6 @@
 /** A fitted decision tree, as flat arrays that are indexed by node. Node 0 is the root. */
 
-import { z } from "zod";
+import * as z from "zod";
 import { elementAt, lowerBound, type Vector } from "../data/vector.js";
 import { matrix, numbers } from "../model/schemas.js";
 import { type BinnedBlock, binAt, MISSING_BIN } from "./binning.js";

@@ -1,6 +1,6 @@
 import { type RDD, VolleyError } from "volley";
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import { asRow, type Numeric } from "../data/columns.js";
 import { argMax, zeros } from "../data/vector.js";
 import { type Evaluator, scoredClassOf } from "../evaluation/evaluator.js";

@@ -1,6 +1,6 @@
 import { VolleyError } from "volley";
 import { showValue } from "volley/internal";
-import { z } from "zod";
+import * as z from "zod";
 import type { ColumnSize } from "../model/features.js";
 import { defineModel, type ModelData } from "../model/kinds.js";
 import { createModel, createStage, fitPart, isStage } from "../model/model.js";

@@ -1,7 +1,7 @@
 /** The file that ties a data directory to one replica. */
 
 import { join } from "node:path";
-import { z } from "zod";
+import * as z from "zod";
 import { volleyError } from "../../errors.js";
 import { readIfExists, writeAtomically } from "./files.js";
 

@@ -3,7 +3,7 @@
  * version is trusted to follow the protocol, so the contents of protocol messages are not validated.
  */
 
-import { z } from "zod";
+import * as z from "zod";
 import type { Addressed } from "../../core/consensus-node.js";
 
 /** The version in the path changes with any incompatible change to these messages or those of the protocols. */

@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isDeepStrictEqual } from "node:util";
+import { WITHOUT_SCHEMAS } from "@volley/engine/wire/http-options.js";
 import { listenAddress } from "@volley/engine/wire/loopback.js";
 import { type FastifyInstance, fastify } from "fastify";
 import { messageOf, volleyError } from "../../errors.js";
@@ -31,7 +32,8 @@ export interface Refusal {
 /** Listens for messages from other replicas. Throws LISTEN_FAILED. */
 export async function startServer(own: ServerOptions): Promise<FastifyInstance> {
   const { id, url, security, receive } = own;
-  const options = { bodyLimit: MAX_BODY_BYTES, connectionTimeout: IDLE_TIMEOUT_MS, forceCloseConnections: true };
+  const limits = { bodyLimit: MAX_BODY_BYTES, connectionTimeout: IDLE_TIMEOUT_MS };
+  const options = { ...WITHOUT_SCHEMAS, ...limits, forceCloseConnections: true };
   const https = security.tls?.server;
   const app = (https === undefined ? fastify(options) : fastify({ ...options, https })) as FastifyInstance;
 
