@@ -4,7 +4,7 @@
  */
 
 import { VolleyError } from "./errors.js";
-import { KeyMap } from "./keys/key-map.js";
+import { KeyMap, MAP_ENTRIES_MAX } from "./keys/key-map.js";
 import { compareValues } from "./keys/ordering.js";
 import { showValue } from "./text/show-value.js";
 import { isDate, isReference } from "./values/plain-object.js";
@@ -32,14 +32,25 @@ export interface AggregateFunction<State = unknown> {
 }
 
 type Ranked = { readonly rank: unknown; readonly row: unknown };
+type Distinct = unknown[] | KeyMap<unknown, true>;
 
 /** Up to this many primitives, searching an array is as fast as a Map, and takes less memory. */
 const SEARCHED_VALUES_MAX = 8;
 
 export const AGGREGATES = {
-  count: (): AggregateFunction<number> => ({
+  count: (field: SummaryField): AggregateFunction<number> => ({
     zero: () => 0,
-    add: (count) => count + 1,
+    add(count, value) {
+      if (typeof value === "boolean") throw countedCondition(field);
+      return count + 1;
+    },
+    merge: (count, later) => count + later,
+    result: (count) => count,
+  }),
+
+  countIf: (): AggregateFunction<number> => ({
+    zero: () => 0,
+    add: (count, value) => (value ? count + 1 : count),
     merge: (count, later) => count + later,
     result: (count) => count,
   }),
@@ -113,10 +124,10 @@ export const AGGREGATES = {
     },
   }),
 
-  countDistinct: (): AggregateFunction<unknown[] | KeyMap<unknown, true>> => ({
+  countDistinct: (field: SummaryField): AggregateFunction<Distinct> => ({
     zero: () => [],
-    add: addDistinct,
-    merge: (seen, later) => (later as unknown[]).reduce(addDistinct, seen),
+    add: (seen, value) => addDistinct(seen, value, field),
+    merge: (seen, later) => (later as unknown[]).reduce<Distinct>((all, value) => addDistinct(all, value, field), seen),
     pack: (seen) => (Array.isArray(seen) ? seen : [...seen.keys()]),
     result: (seen) => (Array.isArray(seen) ? seen.length : seen.size),
   }),
@@ -139,9 +150,10 @@ export const AGGREGATES = {
   top(field: SummaryField): AggregateFunction<Ranked[]> {
     const { size = 0, ascending } = field;
     const sign = ascending ? 1 : -1;
-    const trim = (kept: Ranked[]) => kept.sort((a, b) => sign * compareValues(a.rank, b.rank)).slice(0, size);
+    const trim = (kept: Ranked[]) => kept.sort((a, b) => sign * compareRanks(a.rank, b.rank, field)).slice(0, size);
     const add = (kept: Ranked[], rank: unknown, row: unknown) => {
-      if (size === 0 || (kept.length >= size && sign * compareValues(rank, kept[size - 1]!.rank) >= 0)) return kept;
+      if (size === 0 || (kept.length >= size && sign * compareRanks(rank, kept[size - 1]!.rank, field) >= 0))
+        return kept;
       kept.push({ rank, row });
       return kept.length % size === 0 ? trim(kept) : kept;
     };
@@ -171,7 +183,7 @@ export function aggregateOf(field: SummaryField): AggregateFunction {
 
 function extreme(field: SummaryField, sign: 1 | -1): AggregateFunction {
   const better = (best: unknown, rank: unknown) =>
-    best === null || (rank !== null && sign * compareValues(rank, best) > 0) ? rank : best;
+    best === null || (rank !== null && sign * compareRanks(rank, best, field) > 0) ? rank : best;
   return {
     zero: () => null,
     add: (best, value) => better(best, rankOf(value, field)),
@@ -185,8 +197,11 @@ function append<T>(values: T[], later: readonly T[]): T[] {
   return values;
 }
 
-function addDistinct(seen: unknown[] | KeyMap<unknown, true>, value: unknown): unknown[] | KeyMap<unknown, true> {
-  if (!Array.isArray(seen)) return seen.set(value, true);
+function addDistinct(seen: Distinct, value: unknown, field: SummaryField): Distinct {
+  if (!Array.isArray(seen)) {
+    if (seen.size >= MAP_ENTRIES_MAX && !seen.has(value)) throw tooManyValues(field);
+    return seen.set(value, true);
+  }
   const isComparable = typeof value === "string" || typeof value === "number";
   if (!isComparable || seen.length >= SEARCHED_VALUES_MAX)
     return seen.reduce<KeyMap<unknown, true>>((all, known) => all.set(known, true), new KeyMap()).set(value, true);
@@ -200,12 +215,36 @@ function rankOf(value: unknown, field: SummaryField): unknown {
   return numberOf(value, field, "numbers or dates");
 }
 
+/** The default ordering puts times of different classes in the order of those classes. */
+function compareRanks(a: unknown, b: unknown, { name, kind }: SummaryField): number {
+  if (isReference(a) && isReference(b) && a.constructor !== b.constructor && temporalTypeOf(a) !== temporalTypeOf(b))
+    throw new VolleyError(
+      "INVALID_DATA",
+      `the ${kind} \`${name}\` cannot compare the ${temporalTypeOf(a) ?? "Date"} ${showValue(a)} with the ${temporalTypeOf(b) ?? "Date"} ${showValue(b)}. Convert them to one class in the selector, as with date.toTemporalInstant()`,
+    );
+  return compareValues(a, b);
+}
+
 function numberOf(value: unknown, field: SummaryField, expected = "numbers"): number {
   if (typeof value === "number") return value;
   if (typeof value !== "bigint") throw notANumber(value, field, expected);
   const number = Number(value);
   if (!Number.isSafeInteger(number)) throw inexact(field, `${value}n`);
   return number;
+}
+
+function countedCondition({ name }: SummaryField): VolleyError {
+  return new VolleyError(
+    "INVALID_DATA",
+    `the count \`${name}\` received a boolean, and would count false as well as true. To count the rows that meet a condition, use s.countIf`,
+  );
+}
+
+function tooManyValues({ name }: SummaryField): VolleyError {
+  return new VolleyError(
+    "RECORD_TOO_LARGE",
+    `the countDistinct \`${name}\` has more than ${MAP_ENTRIES_MAX} different values, which one summary cannot hold. Use distinct() and then count() or countByKey(), or estimate with countApproxDistinct`,
+  );
 }
 
 function notANumber(value: unknown, { name, kind }: SummaryField, expected: string): VolleyError {

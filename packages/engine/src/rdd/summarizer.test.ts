@@ -1,5 +1,7 @@
 import { LocalContext } from "@volley/testkit/engine/local-context.js";
 import { expect, test } from "vitest";
+import { aggregateOf } from "../lib/aggregates.js";
+import { KeyMap } from "../lib/keys/key-map.js";
 import { HashPartitioner } from "../lineage/partitioner.js";
 
 const vc = new LocalContext();
@@ -25,7 +27,10 @@ async function outcomes(rows, aggregate) {
 
 test.each([
   [[1, null, undefined], (s) => s.count(), 3],
-  [[0, null, undefined, false, ""], (s) => s.count((x) => x), 3],
+  [[0, null, undefined, ""], (s) => s.count((x) => x), 2],
+  [[true, false], (s) => s.count(), 2],
+  [[200, 500, 503, null], (s) => s.countIf((status) => status >= 500), 2],
+  [[true, false, null, 0, "", "a"], (s) => s.countIf(), 2],
   [[1, null, 2n, 0.5], (s) => s.sum(), 3.5],
   [[4, undefined, 10n, 1], (s) => s.mean(), 5],
   [[1e9 + 1, null, 1e9 + 3, 1e9 + 5], (s) => s.sampleStdev(), 2],
@@ -105,4 +110,28 @@ test.each([
   [(s) => ({ n: s.first(undefined, true) }), /at most 1 argument/],
 ])("the description %s is refused at once", (describe, message) => {
   expect(() => vc.parallelize([[1, 1]]).summarizeByKey(describe)).toThrow(message);
+});
+
+const instant = (n) => day(n).toTemporalInstant();
+
+test.each([
+  [[200, 500], (s) => s.count((status) => status >= 500), /the count `value` .*false.*s\.countIf/],
+  [[day(9), instant(1)], (s) => s.max(), /the max `value` cannot compare .*Date.*toTemporalInstant/],
+  [[instant(1), day(9)], (s) => s.min(), /the min `value` cannot compare/],
+  [[instant(1), day(9)], (s) => s.top(1), /the top `value` cannot compare/],
+])("%o would give a wrong answer for %s", async (rows, aggregate, message) => {
+  const describe = (s) => ({ value: aggregate(s) });
+  for (const partitions of [1, 2]) {
+    const rdd = vc.parallelize(rows, partitions);
+    await expect(rdd.summarize(describe)).rejects.toThrow(message);
+    const pairs = rdd.keyBy(() => 1);
+    await expect(pairs.summarizeByKey(describe).collect()).rejects.toThrow(message);
+  }
+});
+
+test("the limit of countDistinct names the aggregate and the remedy", () => {
+  const full = Object.defineProperty(new KeyMap([["known", true]]), "size", { value: 2 ** 24 });
+  const { add } = aggregateOf({ name: "users", kind: "countDistinct" });
+  expect(add(full, "known", null)).toBe(full);
+  expect(() => add(full, "new", null)).toThrow(/countDistinct `users`.*16777216.*distinct\(\).*countApproxDistinct/);
 });

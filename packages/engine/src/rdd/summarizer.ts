@@ -50,9 +50,17 @@ export type Summary<S> = { -readonly [Name in keyof S]: S[Name] extends Aggregat
  * @example await vc.parallelize([4, null, 10]).summarize((s) => ({ rows: s.count(), mean: s.mean() })) // { rows: 3, mean: 7 }
  */
 export class Summarizer<T, Empty = null> {
-  /** Counts the values that are neither null nor undefined. Without `select` it counts all rows, like SQL's `count(*)`. */
-  count(select?: (row: T) => unknown): Aggregate<number> {
+  /**
+   * Counts the values that are neither null nor undefined. Without `select` it counts all rows, like SQL's `count(*)`. A boolean
+   * fails with INVALID_DATA, because a condition needs `countIf`.
+   */
+  count<V>(select?: (row: T) => V extends boolean ? never : V): Aggregate<number> {
     return new Aggregate({ kind: "count" }, select);
+  }
+
+  /** Counts the rows that `filter(condition)` would keep, like SQL's `count_if`. */
+  countIf(condition?: (row: T) => unknown): Aggregate<number> {
+    return new Aggregate({ kind: "countIf" }, condition);
   }
 
   /** The sum, which is 0 without values. */

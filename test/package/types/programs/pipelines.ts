@@ -30,6 +30,10 @@ export async function summaries(vc: Sources): Promise<void> {
   expectType<{ sum: number; mean: number | null; max: number | null }>().of(totals);
   // @ts-expect-error text is no number
   await flights.summarize((s) => ({ sum: s.sum((f) => f.carrier) }));
+  // @ts-expect-error a condition needs countIf
+  await flights.summarize((s) => ({ long: s.count((f) => f.miles > 1000) }));
+  await flights.summarize((s) => ({ long: s.countIf((f) => f.miles > 1000), planes: s.count((f) => f.plane) }));
+  await flights.summarize((s) => ({ known: s.count((f): unknown => f.plane) }));
   // @ts-expect-error the rows are not pairs
   flights.summarizeByKey((s) => ({ n: s.count() }));
 }

@@ -4,7 +4,7 @@ import { hashKey } from "./hash.js";
 import { hashedKeysEqual } from "./keys-equal.js";
 
 /** V8's own limit on the entries of a Map or Set. */
-const MAP_ENTRIES_MAX = 2 ** 24;
+export const MAP_ENTRIES_MAX = 2 ** 24;
 
 /** A Map already compares primitives by value, so only composite keys need a separate lookup. */
 function isComposite(key: unknown): boolean {

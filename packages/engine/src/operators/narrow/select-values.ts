@@ -26,7 +26,7 @@ const selectValuesOperator = defineOperator<SelectParams>({
     const [key, value] = isKeyed ? ir.unpair(row) : [undefined, row];
     const input = selectors.every((selector) => selector === "constant") ? value : ir.materialize(value);
     const values = selectors.map((selector, at) => {
-      if (selector === "constant") return constant(true);
+      if (selector === "constant") return constant(1);
       return selector === "row" ? input : ir.call(at, [input], row);
     });
     return key === undefined ? tuple(...values) : tuple(key, tuple(...values));
