@@ -29,6 +29,7 @@ export {
 export { requireActionOptions, requireAnyFunction, requireInteger, requireRdd } from "@volley/engine/rdd/arguments.js";
 export type { MinPartitionsFor } from "@volley/engine/rdd/file-formats.js";
 export type { TableFile, VendedAccess } from "@volley/engine/rdd/file-system.js";
+export { refuseCountInField } from "@volley/engine/rdd/merge-checks.js";
 export { formatRows } from "@volley/engine/runtime/text/format-rows.js";
 export { formatTable } from "@volley/engine/runtime/text/format-table.js";
 export { claimDirectory, type DirectoryClaim, lastEntry } from "@volley/storage/claim-directory.js";

@@ -1,5 +1,5 @@
 import { type CallSite, checkOptions } from "volley/extend";
-import { requireAnyFunction, showValue } from "volley/internal";
+import { refuseCountInField, requireAnyFunction, showValue } from "volley/internal";
 import { invalidArgument } from "./core/arguments.js";
 import { type Duration, parsePositiveDuration } from "./core/duration.js";
 import type { DataStream } from "./data-stream.js";
@@ -57,10 +57,12 @@ export class GroupedStream<K, T, HasWindow extends boolean> {
   /**
    * Merges the rows of each group with `f`, which must be associative and commutative.
    *
+   * @throws MERGE_DEPENDS_ON_PARTITIONS if `f` counts with `a.n + 1`, and never reads `b.n`
    * @example readings.groupByKey((reading) => reading.sensor).reduce((a, b) => (a.value > b.value ? a : b))
    */
   reduce(f: (a: T, b: T) => T): DataStream<Total<K, T, HasWindow>> {
     requireAnyFunction(f, "reduce");
+    refuseCountInField(f, "reduce");
     return this.#aggregate(reducer(f as Aggregator["merge"]));
   }
 

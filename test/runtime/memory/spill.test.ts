@@ -40,6 +40,19 @@ it("reduceByKey and groupByKey over more keys than fit", async () => {
   expect(spilled).toBeGreaterThan(1 << 20);
 });
 
+it("reduceByKey gives the answer of a loop for a reducer that cannot merge, also when it spills", async () => {
+  const keys = ROWS / 5;
+  const spilled = await spilledBy(async () => {
+    const totals = vc
+      .range(0, ROWS, 1, 4)
+      .map((x) => [x % keys, { n: 1, rounds: `${Math.floor(x / keys)}` }])
+      .reduceByKey((a, b) => ({ n: a.n + 1, rounds: `(${a.rounds})${b.rounds}` }), 2);
+    const counts = await totals.map(([, { n, rounds }]) => `${n} ${rounds}`).countByValue();
+    expect(counts).toEqual(new Map([["5 ((((0)1)2)3)4", keys]]));
+  });
+  expect(spilled).toBeGreaterThan(1 << 20);
+});
+
 it("summarizeByKey over more keys than fit keeps the order of the rows", async () => {
   const keys = ROWS / 15;
   const spilled = await spilledBy(async () => {

@@ -1,5 +1,6 @@
 /** Key-value transformations that group or aggregate the values of each key. */
 
+import { countsInField } from "../analysis/merge-functions.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { selectValues } from "../operators/narrow/select-values.js";
 import { combineByKey } from "../operators/shuffle/combine-by-key.js";
@@ -41,7 +42,8 @@ export abstract class Combining<T> extends RddBase {
   /**
    * Merges the values of each key with `f`, which should be associative, and returns `[key, value]` pairs. Values are
    * combined on the map side first, so a map task sends one value per key. There is no shuffle if the RDD is already
-   * partitioned by the target partitioner.
+   * partitioned by the target partitioner. A function that counts with `a.n + 1` and never reads `b.n` cannot merge partial
+   * results. Every value is then shuffled, and `f` gets them one by one, in the order of the rows.
    *
    * @param by the number of partitions, or a Partitioner; defaults to this RDD's partitioner or number of partitions
    * @example words.map((word) => [word, 1]).reduceByKey((a, b) => a + b)
@@ -64,9 +66,16 @@ export abstract class Combining<T> extends RddBase {
     rejectIndexParameter(f, "reduceByKey", 2);
     const partitioner = partitionerFor([baseOf(this)], by, "reduceByKey");
     const site = new CallSite("reduceByKey");
-    const refusal = checkCounting(this, f, site);
-    const aggregator = { create: undefined, mergeValue: f, mergeCombiners: f, ...(refusal && { refusal }) };
-    return derive(this, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner));
+    const neverMerges = countsInField(f);
+    const refusal = neverMerges ? undefined : checkCounting(this, f, site);
+    const aggregator = {
+      create: undefined,
+      mergeValue: f,
+      mergeCombiners: f,
+      neverMerges,
+      ...(refusal && { refusal }),
+    };
+    return derive(this, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner, !neverMerges));
   }
 
   /**

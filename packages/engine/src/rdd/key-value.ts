@@ -1,5 +1,6 @@
 /** Key-value methods that process pairs individually or return them to the driver. */
 
+import { countsInField } from "../analysis/merge-functions.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { mapOfPairs } from "../lib/keys/key-map.js";
 import { onDriver } from "../lineage/on-driver.js";
@@ -14,7 +15,7 @@ import { partitionBy } from "../operators/shuffle/partition-by.js";
 import { requireActionOptions, requireFunction, requireRowFunction, throwInvalid } from "./arguments.js";
 import { concat } from "./collecting.js";
 import { type Partitioning, requirePartitioning } from "./default-partitioner.js";
-import { mergeOfReduced } from "./merge-checks.js";
+import { checkCounting, mergeOfReduced, refuseMerge } from "./merge-checks.js";
 import type { RDD } from "./rdd.js";
 import { baseOf, copyOfArgument, derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -163,9 +164,15 @@ export abstract class KeyValue<T> extends RddBase {
     requireActionOptions(options, "reduceByKeyLocally");
     const { services, node } = baseOf(this);
     const site = new CallSite("reduceByKeyLocally");
+    let counting = countsInField(f) ? checkCounting(baseOf(this), f, site) : undefined;
     const parts = await services.jobs.runJob({ node, sink: reduceByKeyLocally(f), site, options });
     const { first, next } = mergeOfReduced(services, f, site);
-    return mapOfPairs(parts, next, first) as Map<never, never>;
+    const merge = (total: unknown, sent: unknown) => {
+      refuseMerge(services, counting, [total, sent]);
+      counting = undefined;
+      return next(total, sent);
+    };
+    return mapOfPairs(parts, merge, first) as Map<never, never>;
   }
 }
 

@@ -1,11 +1,10 @@
-/** Refuses callbacks that suit `Array.prototype.reduce`, but cannot merge two partial results. */
+/** Applies the checks of reducer-check.ts on the driver. */
 
-import { countsItsCalls } from "../analysis/merge-functions.js";
 import type { CallSite } from "../lib/call-sites/call-site.js";
+import { VolleyError } from "../lib/errors.js";
 import { showValue } from "../lib/text/show-value.js";
-import { CHECKED_RESULTS_MAX, isUnchanged } from "../lib/zero-check.js";
 import { onDriver } from "../lineage/on-driver.js";
-import { MERGE_REMEDY, ReducerCheck } from "../runtime/aggregate/reducer-check.js";
+import { countingFault, MERGE_REMEDY, ReducerCheck, ZeroCheck } from "../runtime/aggregate/reducer-check.js";
 import type { RddBase } from "./rdd-base.js";
 import type { RddServices } from "./rdd-context.js";
 
@@ -24,14 +23,21 @@ export function mergeOfReduced(services: RddServices, f: (a: never, b: never) =>
 
 /**
  * Refuses a function such as `(n) => n + 1`, unless `node` may have a single partition, which needs no merge. Returns the message
- * for such a function, with which the caller must refuse a merge if it comes to one.
+ * for any function that counts its calls, with which the caller must refuse a merge if it comes to one.
  */
 export function checkCounting({ services, node }: RddBase, f: Function, site: CallSite): string | undefined {
-  if (!countsItsCalls(f)) return undefined;
-  const instead = site.operator.includes("ByKey") ? "aggregateByKey" : "aggregate";
-  const message = `the function given to ${site} ignores its second argument, which can be the total of many rows, so the result depends on the partitions. To count, use ${instead}(0, (n) => n + 1, (a, b) => a + b)`;
-  if ((services.lineage.knownPartitions(node) ?? 1) > 1) refuse(services, message);
+  const fault = countingFault(f, site.operator);
+  if (fault === undefined) return undefined;
+  const message = `the function given to ${site} ${fault.problem}`;
+  if (!fault.isInField && (services.lineage.knownPartitions(node) ?? 1) > 1) refuse(services, message);
   return message;
+}
+
+/** Refuses a function such as `(a, b) => ({ n: a.n + 1 })` for a stream, which always merges the totals of its batches. */
+export function refuseCountInField(f: Function, method: string): void {
+  const fault = countingFault(f, method);
+  if (fault?.isInField)
+    throw new VolleyError("MERGE_DEPENDS_ON_PARTITIONS", `the function given to ${method} ${fault.problem}`);
 }
 
 /** Call it with the result of `checkCounting`, once the results of the partitions are known. */
@@ -47,12 +53,13 @@ export function checkZero(
   results: readonly unknown[],
   site: CallSite,
 ): void {
-  for (const result of results.slice(0, CHECKED_RESULTS_MAX)) {
-    const merged = merge(services.cloneValue(zero), services.cloneValue(result));
-    if (isUnchanged(result, merged)) continue;
+  const check = new ZeroCheck((result) => merge(services.cloneValue(zero), services.cloneValue(result)));
+  for (const result of results) {
+    const change = check.changeOf(result);
+    if (change === undefined) continue;
     refuse(
       services,
-      `${site} also merges the results of partitions with its function, and merging ${showValue(result)} into the initial value gave ${showValue(merged)}. The answer therefore depends on the partitions. Use aggregate(zero, addRow, mergeResults), with a zero that changes nothing`,
+      `${site} also merges the results of partitions with its function, and merging ${showValue(result)} into the initial value gave ${showValue(change.merged)}. The answer therefore depends on the partitions. Use aggregate(zero, addRow, mergeResults), with a zero that changes nothing`,
     );
     return;
   }

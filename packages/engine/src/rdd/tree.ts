@@ -47,7 +47,9 @@ export abstract class Tree<T> extends RddBase {
     const site = new CallSite("treeReduce");
     const counting = checkCounting(this, f, site);
     const make = this.services.lineage.nodeFactoryAt(site);
-    const { node, isMerged } = buildMergeTree(make, this, depth, { f, zero: undefined }, { f, zero: undefined });
+    // Only the driver sees whether a function that cannot merge would have to.
+    const levels = counting === undefined ? depth : 1;
+    const { node, isMerged } = buildMergeTree(make, this, levels, { f, zero: undefined }, { f, zero: undefined });
     const totals = concat<unknown>(
       await this.services.jobs.runJob({ node, sink: isMerged ? collect() : reduce(f), site, options }),
     );

@@ -75,6 +75,11 @@ export class HashAggregate<P> {
     return `${this.#keys}.keyAt(${this.#groupId})`;
   }
 
+  /** Code for whether some states are on disk. */
+  get hasSpilled(): string {
+    return `${this.#spilled} !== undefined`;
+  }
+
   /** Adds one row. `record` is shown if that fails. */
   add(key: Expression, value: Expression, record: Expression = tuple(key, value)): void {
     this.addValues(key, [value], record);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isUnchanged } from "../zero-check.js";
+import { resultsAgree } from "../results-agree.js";
 import { rowsEqual } from "./rows-equal.js";
 
 const day = (n: number) => new Temporal.PlainDate(2026, 1, n);
@@ -39,7 +39,7 @@ const VALUES: Record<string, (n: number) => unknown> = {
 
 it.each(Object.entries(VALUES))("compares %s", (_, create) => {
   expect([rowsEqual(create(1), create(1)), rowsEqual(create(1), create(2))]).toEqual([true, false]);
-  expect([isUnchanged(create(1), create(1)), isUnchanged(create(1), create(2))]).toEqual([true, false]);
+  expect([resultsAgree(create(1), create(1)), resultsAgree(create(1), create(2))]).toEqual([true, false]);
 });
 
 it("ignores the order of fields and members, and whether an object is shared", () => {

@@ -7,7 +7,7 @@
 import { ESCAPES } from "../../analysis/uses.js";
 import { HashAggregate } from "../../compiler/emit/hash-aggregate.js";
 import type { OperatorEmitter } from "../../compiler/emit/operator-emitter.js";
-import { tuple, type Variable } from "../../compiler/ir/expression.js";
+import { type Expression, tuple, type Variable } from "../../compiler/ir/expression.js";
 import type { ExchangeOperator } from "../../compiler/operator.js";
 import { GROUPING_FACTS } from "../../compiler/operator-facts.js";
 import { defineOperator } from "../../compiler/operator-registry.js";
@@ -33,6 +33,8 @@ export interface Aggregator {
   readonly checksZero?: boolean;
   /** The message of the error if two combiners have to be merged, which `mergeCombiners` cannot do. */
   readonly refusal?: string;
+  /** Whether `mergeValue` must get each value of a key in turn, because combiners cannot be merged. It excludes map-side combining. */
+  readonly neverMerges?: boolean;
   readonly mergeValue: (combiner: never, value: never) => unknown;
   readonly mergeCombiners: (a: never, b: never) => unknown;
 }
@@ -54,8 +56,9 @@ function aggregatorBindings({ aggregator }: CombineParams): readonly unknown[] {
 
 /** Excludes the zero value itself, which may be large and may be a new object on every call. */
 function codeParams({ aggregator, partitioner, mapSideCombine }: CombineParams): unknown {
-  const { create, mergeValue, mergeCombiners, zero, checksZero, refusal } = aggregator;
-  return [create, mergeValue, mergeCombiners, zero === undefined, checksZero, refusal, partitioner, mapSideCombine];
+  const { create, mergeValue, mergeCombiners, zero, checksZero, refusal, neverMerges } = aggregator;
+  const checks = [checksZero, refusal, neverMerges];
+  return [create, mergeValue, mergeCombiners, zero === undefined, ...checks, partitioner, mapSideCombine];
 }
 
 /** Returns the name of a `ReducerCheck` if the combiners are plain values, as in `reduceByKey`. A zero has a check of its own. */
@@ -109,6 +112,38 @@ function emitCombiners<P extends CombineParams>(
   return table;
 }
 
+/**
+ * Reduces the values of each key as a loop does. The state of a key is a list: its total, and then the values that are still to be
+ * added. Values wait in it only once the table has spilled, because the total of their key may then be on disk.
+ */
+function emitLoop<P extends CombineParams>(
+  e: OperatorEmitter<P>,
+  batches: string,
+  next: (row: Expression) => void,
+): void {
+  const addTo = (list: string, value: Variable) =>
+    e.w.line(`${list}[0] = ${e.apply(MERGE_VALUE, [e.assign(`${list}[0]`), value], value).name};`);
+  const addAll = (list: string, values: string) => {
+    const value = e.fresh("value");
+    e.w.block(`for (const ${value} of ${values})`, () => addTo(list, e.assign(value)));
+  };
+  const table: HashAggregate<P> = new HashAggregate(e, {
+    create: (value) => `[${e.adopt(value, REDUCERS).name}]`,
+    add: (list, value) =>
+      void e.w.branch(
+        table.hasSpilled,
+        () => e.w.line(`${list}.push(${value.name});`),
+        () => addTo(list, value),
+      ),
+    merge: (list, later) => void addAll(list, `${list}.splice(1).concat(${later.name})`),
+  });
+  table.addBatches(batches, "pairs");
+  table.forEachGroup((key, { name: list }) => {
+    e.w.block(`if (${list}.length > 1)`, () => addAll(list, `${list}.splice(1)`));
+    next(tuple(key, e.assign(`${list}[0]`)));
+  });
+}
+
 /** Returns the function to call with a combiner before it is merged into another. A key that needs no merge is right. */
 function emitMergeCheck<P extends CombineParams>(e: OperatorEmitter<P>): string | undefined {
   const { refusal, checksZero } = e.params.aggregator;
@@ -153,6 +188,7 @@ const combineByKeyOperator = defineOperator<CombineParams, ExchangeOperator<Comb
     };
   },
   emitRead(e, next) {
+    if (e.params.aggregator.neverMerges) return emitLoop(e, `t.shuffle.segments(${e.taskInput()})`, next);
     const table = emitCombiners(e, e.params.mapSideCombine ? "combiners" : "values", undefined);
     table.addBatches(`t.shuffle.segments(${e.taskInput()})`, "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));
@@ -167,6 +203,7 @@ const combineLocallyOperator = defineOperator<CombineParams>({
   bindings: (params) => [undefined, undefined, ...aggregatorBindings(params)],
   codeParams,
   emit(e, next) {
+    if (e.params.aggregator.neverMerges) return emitLoop(e, e.pairInput(0), next);
     const table = emitCombiners(e, "values", emitReducerCheck(e));
     table.addBatches(e.pairInput(0), "pairs");
     table.forEachGroup((key, combiner) => next(tuple(key, combiner)));

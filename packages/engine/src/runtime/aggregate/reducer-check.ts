@@ -1,12 +1,12 @@
 /**
- * Refuses a reducer whose answer depends on the partitions, by comparing `f(f(a, b), c)` with `f(a, f(b, c))` on copies of
- * three real values of one key.
+ * The three checks that refuse a reducer whose answer depends on the partitions. The driver and the tasks both use them.
  *
- * Only the task that reads the rows has the values, and only a later step knows whether a partial result is merged at all. So
- * the task tries its first merges, and sends a suspect partial result together with the values that it is made of. The step
- * that merges it into an earlier result then decides. The results of a right reducer are sent as they are.
+ * - `countingFault` reads its source, for a count of its own calls.
+ * - `ZeroCheck` merges partial results into the zero of a fold, which must not change them.
+ * - `ReducerCheck` compares `f(f(a, b), c)` with `f(a, f(b, c))` on copies of three real values of one key.
  */
 
+import { countsInField, countsItsCalls } from "../../analysis/merge-functions.js";
 import { copyRow } from "../../columnar/values/row-copier.js";
 import type { KeyIndex } from "../../kernels/hash/key-index.js";
 import { KeyMap } from "../../lib/keys/key-map.js";
@@ -20,6 +20,46 @@ type Reducer = (a: unknown, b: unknown) => unknown;
 
 export const MERGE_REMEDY =
   "summarizeByKey and summarize need no reducer, and groupByKey gives a loop all values of a key";
+
+/** Why a function cannot merge, as the end of a sentence about it. */
+export interface CountingFault {
+  /** Whether it counts in a field, so that it is right for a loop over rows that each have the count 1. */
+  readonly isInField: boolean;
+  readonly problem: string;
+}
+
+/** Finds the fault of `(n) => n + 1` and of `(a, b) => ({ n: a.n + 1 })`. `method` is the one that has been given the function. */
+export function countingFault(f: Function, method: string): CountingFault | undefined {
+  const instead = `${method.includes("ByKey") ? "aggregateByKey" : "aggregate"}(0, (n) => n + 1, (a, b) => a + b)`;
+  const cause = "which can be the total of many rows, so the result depends on the partitions";
+  if (countsInField(f)) {
+    const problem = `adds a constant to a field, as in a.n + 1, and ignores that field of its second argument, ${cause}. Give each row the count 1, and write a.n + b.n`;
+    return { isInField: true, problem };
+  }
+  if (!countsItsCalls(f)) return undefined;
+  return { isInField: false, problem: `ignores its second argument, ${cause}. To count, use ${instead}` };
+}
+
+/** Partial results can be large, and a wrong function shows in nearly any of them. */
+const ZERO_RESULTS_MAX = 8;
+
+export class ZeroCheck {
+  readonly #mergeIntoZero: (result: unknown) => unknown;
+  #checked = 0;
+
+  /** `mergeIntoZero` must modify neither the zero nor its argument. */
+  constructor(mergeIntoZero: (result: unknown) => unknown) {
+    this.#mergeIntoZero = mergeIntoZero;
+  }
+
+  /** Returns what a partial result has become, if the merge has changed it. */
+  changeOf(result: unknown): { readonly merged: unknown } | undefined {
+    this.#checked++;
+    if (this.#checked > ZERO_RESULTS_MAX) return undefined;
+    const merged = this.#mergeIntoZero(result);
+    return resultsAgree(result, merged) ? undefined : { merged };
+  }
+}
 
 /** A wrong function shows in nearly any merge, so a task tries only this many, of at most this size together. */
 const TRIED_MERGES = 16;
@@ -35,6 +75,11 @@ interface Suspect {
   readonly result: unknown;
 }
 
+/**
+ * Only the task that reads the rows has the values, and only a later step knows whether a partial result is merged at all. So
+ * the task tries its first merges, and sends a suspect partial result together with the values that it is made of. The step
+ * that merges it into an earlier result then decides. The results of a right reducer are sent as they are.
+ */
 export class ReducerCheck {
   /** Whether `add` wants the next merge. */
   isSampling = true;

@@ -7,9 +7,8 @@ import { aggregateOf } from "../../lib/aggregates.js";
 import { sampledSize } from "../../lib/memory/row-sampler.js";
 import { estimateSize } from "../../lib/memory/size-estimate.js";
 import { warnOnce } from "../../lib/task-warnings.js";
-import { CHECKED_RESULTS_MAX, isUnchanged } from "../../lib/zero-check.js";
 import { type AggregateStates, createAggregateStates, roomFor } from "../aggregate/aggregate-states.js";
-import { MERGE_REMEDY, ReducerCheck } from "../aggregate/reducer-check.js";
+import { MERGE_REMEDY, ReducerCheck, ZeroCheck } from "../aggregate/reducer-check.js";
 import { JoinTable } from "../join/join-table.js";
 import { sampleKeyTypes } from "../join/sample-key-types.js";
 import { valueCopier } from "../rows/value-copier.js";
@@ -55,18 +54,17 @@ export class TaskTables {
   /** Returns a function that fails the action if merging a partial result of `foldByKey` into `zero` changes it. */
   zeroCheck(zero: unknown, merge: (a: unknown, b: unknown) => unknown): (result: unknown) => void {
     const newZero = this.copier(zero);
+    const check = new ZeroCheck((result) => merge(newZero(), this.copier(result)()));
     const canMerge = (result: unknown): boolean => {
       try {
-        return isUnchanged(result, merge(newZero(), this.copier(result)()));
+        return check.changeOf(result) === undefined;
       } catch {
         // The function takes only single values. If the job needs to merge with it, that call reports the error.
         return false;
       }
     };
-    let checked = 0;
     return (result) => {
-      checked++;
-      if (checked > CHECKED_RESULTS_MAX || canMerge(result)) return;
+      if (canMerge(result)) return;
       refuseMerge(
         "foldByKey also merges the results of partitions with its function, and merging one into the initial value changed it. The answer therefore depends on the partitions. Use aggregateByKey(zero, addValue, mergeResults), with a zero that changes nothing",
       );
