@@ -285,6 +285,34 @@ describe("a foreach that edits its rows", () => {
   });
 });
 
+describe("a foreachAsync that ends by storing a result in its row", () => {
+  type Ticket = { id: number; label?: string };
+  const tickets = () => shared.vc.range(0, 4, 1, 2).map((id): Ticket => ({ id }));
+  const classify = async ({ id }: Ticket) => `L${id}`;
+  const label = async (ticket: Ticket) => {
+    ticket.label = await classify(ticket);
+  };
+
+  it("fails the later actions over those rows, except their count", async () => {
+    const rows = tickets().cache();
+    await rows.foreachAsync(label);
+    expect(await rows.count()).toBe(4);
+    await expectRefusal("CAPTURE_MODIFIED", rows.collect(), "mapAsync", "functions.test.ts:");
+    await expectRefusal("CAPTURE_MODIFIED", rows.filter((row) => row.label !== undefined).count(), "mapAsync");
+    await expectRefusal("CAPTURE_MODIFIED", rows.saveAsJsonFile(join(temporaryDirectory(), "out")), "mapAsync");
+    const labeled = tickets().mapAsync(async (row) => ({ ...row, label: await classify(row) }));
+    expect(await labeled.first()).toEqual({ id: 0, label: "L0" });
+  });
+
+  it("also fails those over the RDD that it has filtered, but not over the input of a map", async () => {
+    const ids = shared.vc.range(0, 4, 1, 2);
+    const rows = ids.map((id): Ticket => ({ id }));
+    await rows.filter(({ id }) => id > 1).foreachAsync(label);
+    await expectRefusal("CAPTURE_MODIFIED", rows.collect(), "mapAsync");
+    expect(await ids.sum()).toBe(6);
+  });
+});
+
 describe("merges", () => {
   const count = (n: number) => n + 1;
   const addSquare = (sum: number, x: number) => sum + x * x;
@@ -313,7 +341,8 @@ describe("merges", () => {
   it("refuses a reducer that takes a partial result for one row", async () => {
     const ones = (partitions: number) => shared.vc.range(0, 24, 1, partitions).map(() => ({ n: 1, total: 5 }));
     type Total = { n: number; total: number };
-    const addOne = (a: Total, b: Total) => ({ n: a.n + 1, total: a.total + b.total });
+    // The source does not show that this is a constant, so only a trial can tell.
+    const addOne = (a: Total, b: Total) => ({ n: a.n + Math.sign(b.n), total: a.total + b.total });
     const pairs = ones(2).keyBy(() => "all");
     for (const action of [
       () => pairs.reduceByKey(addOne).collect(),
@@ -328,6 +357,42 @@ describe("merges", () => {
     const totals = new Map([0, 1].map((key) => [key, { n: 4, total: 20 }]));
     expect(await halves.reduceByKey(addOne).collectAsMap()).toEqual(totals);
     expect(await halves.reduceByKeyLocally(addOne)).toEqual(totals);
+  });
+
+  it("gives the answer of a loop for a reducer that counts its calls in a field, or refuses to merge", async () => {
+    type Total = { n: number; total: number; ids: string };
+    const rows = Array.from({ length: 78 }, (_, id) => ({ n: 1, total: id / 7, ids: `${id}` }));
+    const add = (a: Total, b: Total) => ({ n: a.n + 1, total: Math.round(a.total + b.total), ids: a.ids + b.ids });
+    const addInPlace = (a: Total, b: Total) => {
+      a.n++;
+      a.ids += b.ids;
+      return a;
+    };
+    const spread = (partitions: number) => shared.vc.parallelize(rows, partitions);
+    const pairs = spread(4).keyBy(() => "all");
+    for (const input of [pairs, pairs.partitionBy(4).cache()]) {
+      for (const f of [addInPlace, addInPlace, add, (a: Total) => ({ ...a, n: a.n + 1 })])
+        expect(await input.reduceByKey(f).collect()).toEqual([["all", structuredClone(rows).reduce(f)]]);
+    }
+    for (const action of [
+      () => pairs.reduceByKeyLocally(add),
+      () => spread(2).reduce(add),
+      () => spread(16).treeReduce(add),
+    ])
+      await expectRefusal("MERGE_DEPENDS_ON_PARTITIONS", action(), "a.n + b.n", "summarizeByKey");
+    expect(await spread(1).reduce(add)).toEqual(rows.reduce(add));
+    const firstRows = spread(4).filter(({ total }) => total < 1);
+    expect(await firstRows.reduce(add)).toMatchObject({ n: 7 });
+  });
+
+  it("refuses a zero that is small beside the total, or that a function turns into NaN", async () => {
+    const large = shared.vc.parallelize([1e6, 2e6], 2);
+    await expectRefusal(
+      "MERGE_DEPENDS_ON_PARTITIONS",
+      large.fold(1, (a, b) => a + b),
+    );
+    const addPrice = (sum: unknown, row: unknown) => (sum as number) + (row as { price: number }).price;
+    await expectRefusal("MERGE_DEPENDS_ON_PARTITIONS", large.map((price): unknown => ({ price })).fold(0, addPrice));
   });
 
   it("allows a fold that rounds", async () => {

@@ -20,6 +20,7 @@ import { count } from "@volley/engine/operators/actions/count.js";
 import type { BindingScope } from "@volley/engine/plan/binding-scope.js";
 import { isWorthPrecomputing } from "@volley/engine/plan/keeping-rules.js";
 import type { PlannedJob } from "@volley/engine/plan/planned-job.js";
+import { lostEditOf } from "@volley/engine/rdd/lost-edits.js";
 import type { JobRequest } from "@volley/engine/rdd/rdd-context.js";
 import type { AccumulatorUpdate } from "@volley/engine/runtime/task/task-accumulators.js";
 import { withStorageSignal } from "@volley/storage/cloud/outage.js";
@@ -137,7 +138,9 @@ export class JobRunner {
     onResult: OnResult,
   ): Promise<readonly number[]> {
     const { metadata, planner } = this.#parts;
+    const lostEdit = lostEditOf(request);
     await request.after;
+    if (lostEdit !== undefined) this.#parts.driver.warn("CAPTURE_MODIFIED", lostEdit);
     if (call.use.removals.length > 0) await Promise.all(call.use.removals);
     await this.#prepare(request, call);
     if (this.#grownInputs.hasFiles) await this.#grownInputs.follow(request.node);

@@ -21,7 +21,7 @@ export interface WarningRow {
 
 // biome-ignore format: one line for each warning
 export const WARNINGS = {
-  CAPTURE_MODIFIED: { kind: "error", doc: "A task modifies its copy of a captured variable, a property of `globalThis`, `process.exitCode`, or in `foreach` a row of `parallelize`, so the change is lost. So does a function of `foreach` that only edits its row, wherever that comes from. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
+  CAPTURE_MODIFIED: { kind: "error", doc: "A task modifies its copy of a captured variable, a property of `globalThis`, `process.exitCode`, or in `foreach` a row of `parallelize`, so the change is lost. So does a function of `foreach` that only edits its row, wherever that comes from, and one of `foreachAsync` that ends with such an edit. Return the value, or use an accumulator, as [From a loop](from-a-loop.md) shows." },
   SHARED_DATA_MODIFIED: { kind: "error", doc: "A task modifies a broadcast or the data of `vc.setup`, which later tasks share. Copy the data before you change it." },
   ACCUMULATOR_READ: { kind: "error", doc: "A task reads the value of an accumulator, of which it has only its own part. Read it on the driver, or number rows with `zipWithIndex`." },
   PENDING_WORK_CUT_OFF: { kind: "error", doc: "Work that tasks left pending was ended, because `stopTimeoutMs` had passed or it piled up. Await it in the task, or remove that option." },

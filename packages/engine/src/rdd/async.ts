@@ -1,5 +1,6 @@
 /** Methods that take asynchronous functions. Concurrency is limited per partition, and results keep the row order. */
 
+import { endsWithEdit } from "../analysis/final-edit.js";
 import { CallSite } from "../lib/call-sites/call-site.js";
 import { count } from "../operators/actions/count.js";
 import { foreachPartitionAsync, mapPartitionsAsync } from "../operators/narrow/map-partitions-async.js";
@@ -8,6 +9,7 @@ import type { TaskContext } from "../runtime/task/task-context.js";
 import { requireActionOptions, requireAnyFunction, requireInteger, throwInvalid } from "./arguments.js";
 import { type AsyncOptions, callNode } from "./async-options.js";
 import { driverRowsOf } from "./driver-rows.js";
+import { recordLostEdit } from "./lost-edits.js";
 import type { RDD } from "./rdd.js";
 import { derive, RddBase } from "./rdd-base.js";
 import type { ActionOptions } from "./rdd-context.js";
@@ -84,6 +86,9 @@ export abstract class Async<T> extends RddBase {
    * Like `foreach`, but `f` may be asynchronous. It runs on the executors, and the action resolves when all calls have
    * finished. After `sortBy` or `sortByKey`, it gets one row at a time, in order, unless you pass a higher `concurrency`.
    *
+   * `f` gets copies of the rows. If it ends by storing a computed value in one, later actions over them fail with CAPTURE_MODIFIED,
+   * except their `count`. Use `mapAsync` to keep results.
+   *
    * This differs from Spark's foreachAsync, which is `foreach` returning a future. In Volley every action already
    * returns a promise.
    *
@@ -97,6 +102,7 @@ export abstract class Async<T> extends RddBase {
     const site = new CallSite("foreachAsync");
     const node = callNode(this, site, { kind: "foreach" }, f, options);
     await this.services.jobs.runJob({ node, sink: count(), site, options: { signal: options.signal }, isFinal: true });
+    if (endsWithEdit(f)) recordLostEdit(this.node, site);
   }
 
   /**
