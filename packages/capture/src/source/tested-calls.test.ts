@@ -16,3 +16,18 @@ it.each([
   const found = Array.from(testedCalls(text), ([place, { name, operator }]) => [place, `${name} ${operator}`]);
   expect(Object.fromEntries(found)).toEqual(expected);
 });
+
+it.each([
+  ["df.where(a && b)", ["1:4"]],
+  ["df.filter((a && b) as Column)", ["1:4"]],
+  ["let x = a; x = x && b;\ndf.where(x)", ["2:4"]],
+  ["let x = a; x &&= b;\ndf.where(x)", ["2:4"]],
+  ["let x; x = x ? x && b && c : b;\ndf.where(x)", ["2:4"]],
+  ["let x = a; x = x && x.and(b); df.where(x)", []],
+  ["let x = a; x = x && b; (x) => df.where(x)", []],
+  ["const x = a && b; df.where(x)", []],
+  ["df.where((a && b) || c); df.select(a && b)", []],
+])("finds the filters of %j whose argument is made with &&", (text, expected) => {
+  const found = [...testedCalls(text)].filter(([, { isOfArgument }]) => isOfArgument);
+  expect(found.map(([place]) => place)).toEqual(expected);
+});

@@ -1,9 +1,9 @@
-/** Finds the calls whose results a script tests with `&&`, `||`, `??`, `!` or `?:`, at once or through a `const`. */
+/** Finds the calls whose results a script tests with `&&`, `||`, `??`, `!` or `?:`, at once or through a `const`, and the filters of a `&&`. */
 
 import { readFileSync } from "node:fs";
 import { calleeOf, nameOf } from "@volley/engine/analysis/member-names.js";
 import { nodesOf } from "@volley/engine/analysis/syntax.js";
-import type { AnyNode } from "acorn";
+import type { AnyNode, MemberExpression } from "acorn";
 import { SourceCode } from "./source-code.js";
 import { type SyntaxTree, unwrapped } from "./syntax-tree.js";
 
@@ -11,6 +11,8 @@ export interface TestedCall {
   /** The name of the function or the method. */
   readonly name: string;
   readonly operator: string;
+  /** Set for a call of `where` or `filter` whose argument the operator has made. */
+  readonly isOfArgument?: true;
 }
 
 /** The tested calls of each file, by the line and the column of their names, which is where a stack trace points. */
@@ -59,6 +61,8 @@ export function testedCalls(text: string): Map<string, TestedCall> {
         : call.quasi.start;
     offsetToCall.set(start, { name: nameOf(callee), operator });
   }
+  for (const callee of text.includes("&&") ? filtersOfConjunctions(tree) : [])
+    offsetToCall.set(callee.property.start, { name: nameOf(callee), operator: "&&", isOfArgument: true });
   const calls = new Map<string, TestedCall>();
   let line = 0;
   let lineStart = 0;
@@ -90,4 +94,42 @@ function constantValues({ scopes }: SyntaxTree): Map<AnyNode, AnyNode> {
     if (id.type === "Identifier" && init) values.set(identifier as AnyNode, init as AnyNode);
   }
   return values;
+}
+
+/** Finds the calls of `where` and `filter` with `a && b`, or with a variable that was assigned `x = x && y` where `y` lacks `x`. */
+function filtersOfConjunctions(tree: SyntaxTree): MemberExpression[] {
+  const nodes = [...nodesOf(tree.root)];
+  const narrowed = new Set<object>(
+    nodes.flatMap((node) => (node.type === "AssignmentExpression" && losesTarget(node) ? node.left : [])),
+  );
+  const references = narrowed.size === 0 ? [] : tree.scopes.scopes.flatMap((scope) => scope.references);
+  const variables = references.filter(({ identifier }) => narrowed.has(identifier)).map(({ resolved }) => resolved);
+  const uses = new Set<object>(
+    variables.flatMap((variable) => variable?.references.map(({ identifier }) => identifier) ?? []),
+  );
+  return nodes.flatMap((node) => {
+    if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression" || !node.arguments[0]) return [];
+    const argument = unwrapped(node.arguments[0]);
+    const isJoined = uses.has(argument) || operandsOf(argument).length > 1;
+    return isJoined && ["where", "filter"].includes(nameOf(node.callee)) ? node.callee : [];
+  });
+}
+
+function losesTarget({ left, operator, right }: AnyNode & { type: "AssignmentExpression" }): boolean {
+  const isTarget = (node: AnyNode) =>
+    node.type === "Identifier" && left.type === "Identifier" && node.name === left.name;
+  const loses = ([first, ...later]: AnyNode[]) =>
+    first !== undefined &&
+    isTarget(first) &&
+    later.length > 0 &&
+    !later.some((node) => [...nodesOf(node)].some(isTarget));
+  if (operator === "&&=") return loses([left, right]);
+  const values = right.type === "ConditionalExpression" ? [right.consequent, right.alternate] : [right];
+  return values.map(operandsOf).some(loses);
+}
+
+/** Returns the operands of a chain of `&&`, or any other expression itself. */
+function operandsOf(given: AnyNode): AnyNode[] {
+  const node = unwrapped(given);
+  return node.type === "LogicalExpression" && node.operator === "&&" ? [...operandsOf(node.left), node.right] : [node];
 }
