@@ -100,6 +100,6 @@ function encodeAndCheck(roots: readonly unknown[], run: CaptureRun, beganAt: num
     rootCount: roots.length,
     describeRoots: () => describeValues(roots, graph),
     describeClosures: () => closureContents(roots, graph, nodeBytes),
-    warnings: [...captureWarnings(order, options), ...costWarnings(order, options, performance.now() - beganAt)],
+    warnings: [...captureWarnings(order, options), ...costWarnings(order, run, performance.now() - beganAt)],
   };
 }

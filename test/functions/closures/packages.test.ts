@@ -344,6 +344,24 @@ it.each([
   },
 );
 
+it("a slow copy of a package names the statement that has caused it, and both remedies", () => {
+  const wide = `let word; exports.setWord = (next) => { word = next; };
+    exports.all = Array.from({ length: 120 }, (_, n) => () => word + n);`;
+  const main = `
+    import { all, setWord } from "wide"; import { VolleyContext } from ${JSON.stringify(volley)};
+    setWord("hi");
+    const vc = await VolleyContext.create({ master: "local[1]" });
+    let time = performance.now();
+    performance.now = () => (time += 4000);
+    const job = vc.parallelize([1], 1).map((n) => all[n]()).collect();
+    delete performance.now;
+    console.log(JSON.stringify(await job));
+    await vc.stop();`;
+  const { stderr, stdout } = runMain({ "node_modules/wide/index.js": wide, "main.mjs": main });
+  expect(JSON.parse(stdout)).toEqual(["hi1"]);
+  expect(stderr).toMatch(/`setWord\("hi"\)` at .*main\.mjs:3 .*vc\.setup.*"wide" to the option unconfiguredPackages/);
+});
+
 // A package compiled to CommonJS: a store in its own file, getter exports, and a decorator that calls another package.
 const TYPED: Readonly<Record<string, string>> = {
   "node_modules/typed/package.json": `{ "main": "index.js", "dependencies": { "notes": "1" } }`,

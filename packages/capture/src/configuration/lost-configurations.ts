@@ -107,12 +107,18 @@ function hasSameConstants(a: PackageAccess, b: PackageAccess): boolean {
 
 const QUOTE_CHARS_MAX = 200;
 
-export function configurationError(lost: LostConfiguration, program: ProgramConfiguration) {
-  const { text, start, source, kind, specifier } = asWritten(lost.access, program);
-  const name = nameOfPackage(lost.target);
-  const line = source.source.slice(0, start).split("\n").length;
-  const whole = text.replace(/\s+/g, " ");
+/** Returns a statement as the user has written it, on one line, and a quote of it with its place. */
+export function quoteOf(access: PackageAccess, program: ProgramConfiguration) {
+  const written = asWritten(access, program);
+  const line = written.source.source.slice(0, written.start).split("\n").length;
+  const whole = written.text.replace(/\s+/g, " ");
   const quote = whole.length > QUOTE_CHARS_MAX ? `${whole.slice(0, QUOTE_CHARS_MAX)}...` : whole;
+  return { ...written, whole, quote, placed: `\`${quote}\` at ${written.source.path}:${line}` };
+}
+
+export function configurationError(lost: LostConfiguration, program: ProgramConfiguration) {
+  const { text, source, kind, specifier, whole, quote, placed } = quoteOf(lost.access, program);
+  const name = nameOfPackage(lost.target);
   const through = lost.loader === lost.target ? "" : `, through ${nameOfPackage(lost.loader)},`;
   const module = lost.author !== undefined ? nameOfPackage(lost.author) : kind === "import" ? specifier : undefined;
   const statement = lost.access.result === "awaited" ? `async () => { await ${quote}; }` : `() => { ${quote}; }`;
@@ -129,7 +135,7 @@ export function configurationError(lost: LostConfiguration, program: ProgramConf
   const orDelete = lost.access.isUnusedBinding === true ? ", or delete the import if it is left over" : "";
   return new ConfigurationError(
     "CLOSURE_CAPTURE",
-    `\`${quote}\` at ${source.path}:${line} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write ${advice} instead${orDelete}. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
+    `${placed} configures ${name} only on the driver, but executors would load${through} a fresh copy of it. Write ${advice} instead${orDelete}. If the statement does not matter to executors, add "${name}" to the option unconfiguredPackages`,
   );
 }
 

@@ -9,7 +9,7 @@ import type { PackageConfiguration } from "../graph/copied-packages.js";
 import type { FunctionCapture } from "../graph/function-capture.js";
 import type { GraphNode } from "../graph/graph.js";
 import { requiredFiles } from "../modules/loaded-files.js";
-import { familyOf } from "../modules/package-dependencies.js";
+import { familyOf, nameOfPackage } from "../modules/package-dependencies.js";
 import { isVolleyPackage } from "../modules/user-sources.js";
 import { VITE_DYNAMIC_IMPORT } from "../source/module-loads.js";
 import { hasGlobalState, readsAddedGlobal } from "./global-state.js";
@@ -19,6 +19,7 @@ import {
   type LostConfiguration,
   lostConfigurations,
   lostStateWarning,
+  quoteOf,
   unseenConfigurationWarning,
 } from "./lost-configurations.js";
 import type { PackageAccess } from "./package-accesses.js";
@@ -39,6 +40,16 @@ export const PROGRAM_CONFIGURATION: PackageConfiguration = {
 
 function isKeptByCopy({ isCopyable, isGuess, author }: Configuration): boolean {
   return isCopyable && !isGuess && author === undefined;
+}
+
+/** Names the statement for which a package is copied, and the remedies. Returns undefined if it is copied for another reason. */
+export function causeOfCopy(root: string): string | undefined {
+  const program = programConfiguration();
+  const statements = program.of(root);
+  const cause = statements.find(isKeptByCopy) ?? statements.find(({ isCopyable }) => isCopyable);
+  if (cause === undefined) return undefined;
+  const name = nameOfPackage(root);
+  return `Volley copies the package ${name} because ${quoteOf(cause.access, program).placed} seems to configure it. Move that statement into vc.setup. If it does not matter to executors, add "${name}" to the option unconfiguredPackages`;
 }
 
 /** Records the packages of a module such as the one in `vc.setup(() => import("./clients.js"))`. Call it before a capture. */
