@@ -36,6 +36,7 @@ import {
   singleByteDecoder,
 } from "volley/internal";
 import {
+  callsUsersFunctions,
   containsKind,
   copyOfData,
   declareRowType,
@@ -50,8 +51,7 @@ import {
 import { type CsvFindings, NO_FINDINGS } from "./base/csv-findings.js";
 import { JSON_TYPE } from "./base/json-columns.js";
 import { checkFormatOptions, invalidOptions } from "./base/options.js";
-import { declareReaderSchema, warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
-import { callsUsersFunctions } from "./base/schema-parts.js";
+import { warnOfRepeatedTransforms } from "./base/repeated-transforms.js";
 import { csvCharacters } from "./csv/csv-characters.js";
 import { type CsvReadSettings, declaredColumns, scanCsvRange } from "./csv/csv-reader.js";
 import { DIRECTIVE_NAMES, isDateFormat } from "./csv/date-formats.js";
@@ -198,7 +198,6 @@ function declareTypeOfFiles(
   options: ReadOptions,
 ) {
   const { pathColumn: name } = options;
-  declareReaderSchema(rows, options.schema as ZodSchema | undefined);
   const added: Field[] = name === undefined ? [] : [{ name, type: { kind: "string" } }];
   return declareRowType(rows, findType, options.schema as ZodSchema | undefined, added);
 }

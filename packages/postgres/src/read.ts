@@ -3,7 +3,7 @@
 import { type RDD, type VolleyContext, VolleyError } from "volley";
 import { createSourceAsync, declareFacts, type Planner, postEvent, type Splits } from "volley/extend";
 import { loadScope } from "volley/internal";
-import { declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
+import { declareReaderSchemas, declareRowType, type Field, typeOfSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { typeOfColumn } from "./column-types.js";
 import { Connection, quoteName } from "./connection.js";
@@ -96,7 +96,8 @@ export function postgresQuery<T = PostgresRow>(context: VolleyContext, options: 
   const split = { query, values: values?.map(queryParameter) };
   // The server quotes a value that it rejects.
   postEvent(context, { kind: "secrets", values: (split.values ?? []).flat(Number.POSITIVE_INFINITY).map(String) });
-  return source(context, [split], { url, purpose: "run the query", schema }, "postgresQuery");
+  const rows = source<T>(context, [split], { url, purpose: "run the query", schema }, "postgresQuery");
+  return declareReaderSchemas(rows, schema);
 }
 
 function source<T>(context: VolleyContext, splits: Splits<ReadSplit>, from: ReadSource, name: string): RDD<T> {

@@ -2,7 +2,7 @@ import type { SaveResult } from "volley";
 import { type ActionOptions, type RDD, VolleyError } from "volley";
 import { createSource, declareFacts, mapBatchesAsync, type Planner, type RddLike, withRdd } from "volley/extend";
 import { warnInProcess } from "volley/internal";
-import { typeOfSchema, type ZodSchema } from "volley/schema";
+import { typeOfSchema, writerSchema, type ZodSchema } from "volley/schema";
 import { findTable, missingColumn, type Table } from "./catalog.js";
 import { commitRows, moveRows, rejectCascades, type SinkHooks } from "./commit.js";
 import { Connection, loadPeer, quoteName } from "./connection.js";
@@ -60,7 +60,8 @@ export async function saveRows(
   };
   const plans = createSource(rdd.context, listPlans, (plan) => [plan], { name });
   try {
-    const stage = stageRows.bind(undefined, options.url, options.schema as ZodSchema | undefined, isTable);
+    const schema = writerSchema(rdd, options.schema as ZodSchema | undefined);
+    const stage = stageRows.bind(undefined, options.url, schema, isTable);
     const staging = declareFacts(mapBatchesAsync([rdd, plans], stage, { name }), { reads: "serializes" });
     const staged = await staging.collect({ signal: options.signal });
     const { plan } = await (opening as Promise<OpenSave>);

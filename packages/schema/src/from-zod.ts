@@ -60,6 +60,8 @@ interface Definition
   readonly rest?: ZodSchema | null;
   readonly options: readonly ZodSchema[];
   getter(): ZodSchema;
+  /** The `decode` function of a codec, or the function of a transform. */
+  readonly transform?: unknown;
   /** The `encode` function of a codec. */
   readonly reverseTransform?: (value: unknown, payload: object) => unknown;
 }

@@ -2,6 +2,7 @@
 
 export { converterTo } from "./convert.js";
 export { decimalColumnType, decimalText, unscaledDecimal } from "./decimal.js";
+export { declareReaderSchemas, readerSchemasOf, writerSchema } from "./decoded-rows.js";
 export type { ZodSchema } from "./from-zod.js";
 export {
   describeIssue,
@@ -17,6 +18,7 @@ export { withTimeZone } from "./local-times.js";
 export { parseJson } from "./parse-json.js";
 export { type RoundedTarget, roundedColumnProblem, savedTimeReporter, withReportedTimes } from "./rounded-columns.js";
 export { commonType, declareRowType, plannerOfAction, rowTypeOf } from "./row-types.js";
+export { callsUsersFunctions, schemasIn } from "./schema-parts.js";
 export type { FieldChecks } from "./simple-checks.js";
 export { type NestedChecks, nestedChecks, simpleChecks } from "./simple-checks.js";
 export type { Destination } from "./storable.js";

@@ -4,6 +4,7 @@ import type { RDD } from "volley";
 import type { CallSite, Planner } from "volley/extend";
 import { declaredUpstream, nodeOf } from "volley/internal";
 import { PRECISION_MAX } from "./decimal.js";
+import { declareReaderSchemas } from "./decoded-rows.js";
 import { typeOfSchema, type ZodSchema } from "./from-zod.js";
 import { isTemporal } from "./stored-type.js";
 import { combineTypes, isNumeric, type ScalarType, type StructType, UNKNOWN_TYPE, type ValueType } from "./type.js";
@@ -38,7 +39,7 @@ export function declareRowType<T>(
     const missing = added.filter(({ name }) => !type.fields.some((field) => field.name === name));
     return missing.length === 0 ? type : { ...type, fields: [...type.fields, ...missing] };
   });
-  return rdd;
+  return schema === undefined ? rdd : declareReaderSchemas(rdd, schema);
 }
 
 /** A schema's `z.number()` or `z.date()` says less than the column that it reads, such as an INTEGER or a DATE. */

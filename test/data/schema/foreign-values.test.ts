@@ -42,11 +42,8 @@ it("durations of different units are refused, unless they are not read", async (
   expect(await session.read.parquet(paths).select("id").collect()).toHaveLength(2);
 });
 
-it.each([
-  ["a codec", z.codec(z.int(), z.number(), { decode: (cents) => cents / 100, encode: (euros) => euros * 100 })],
-  ["a transform of an integer", z.int().transform((cents) => cents / 100)],
-])("%s does not run twice", async (_, price) => {
-  const schema = z.object({ price });
+it("a transform of an integer does not run twice", async () => {
+  const schema = z.object({ price: z.int().transform((cents) => cents / 100) });
   const prices = vc.csvFile(put("prices.csv", "price\n1200\n"), { schema });
   await expectRefusal("TRANSFORM_REPEATED", prices.saveAsParquetFile(newPath(), { schema }), '"price"');
 });

@@ -17,6 +17,7 @@ import {
   typeOfSchema,
   UNKNOWN_TYPE,
   type ValueType,
+  writerSchema,
   type ZodSchema,
 } from "volley/schema";
 import { isJsonColumn } from "../base/json-columns.js";
@@ -50,7 +51,7 @@ export async function tableBuilder(
   importArrow: ImportArrow,
   { rdd, site, signal }: TableSource,
 ): Promise<BuildTable> {
-  const zod = isZodSchema(schema) ? schema : undefined;
+  const zod = isZodSchema(schema) ? writerSchema(rdd, schema) : undefined;
   const arrow = await applicationArrow(zod === undefined ? schema : undefined, importArrow);
   if (zod === undefined && schema !== undefined) {
     const build = builderFor(arrow, schema as Schema);

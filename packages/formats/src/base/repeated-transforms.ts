@@ -1,9 +1,8 @@
 /** Readers and writers both run a schema's transforms, so rows that pass through both are transformed twice. */
 
 import type { RDD } from "volley";
-import { lineageOf, nodeOf, rowsEqual, warnInProcess, warnOnce } from "volley/internal";
-import { fieldOf, isRecord, type ZodSchema } from "volley/schema";
-import { schemasIn } from "./schema-parts.js";
+import { rowsEqual, warnInProcess, warnOnce } from "volley/internal";
+import { fieldOf, isRecord, readerSchemasOf, schemasIn, type ZodSchema } from "volley/schema";
 
 type Role = "reader" | "writer";
 
@@ -14,7 +13,6 @@ type Transform = object;
 type Part = readonly [name: string | undefined, schema: ZodSchema];
 
 const firstUses = new WeakMap<Transform, Role | "reported">();
-const sourceToSchema = new WeakMap<object, ZodSchema>();
 
 /** Emits a warning, once per transform, when a reader and a writer have both been given it. */
 export function warnOfRepeatedTransforms(schema: ZodSchema | undefined, role: Role, method: string): void {
@@ -33,15 +31,10 @@ export function warnOfRepeatedTransforms(schema: ZodSchema | undefined, role: Ro
   }
 }
 
-export function declareReaderSchema(source: RDD<unknown>, schema: ZodSchema | undefined): void {
-  if (schema !== undefined) sourceToSchema.set(nodeOf(source), schema);
-}
-
 /** Returns the rows of a save, which fail it if its schema changes a value that has passed the same transform in their reader. */
 export function withTransformCheck(rows: RDD<unknown>, schema: ZodSchema | undefined, method: string): RDD<unknown> {
   if (schema === undefined) return rows;
-  const ofReaders = lineageOf(nodeOf(rows)).flatMap((source) => sourceToSchema.get(source) ?? []);
-  const applied = new Set(ofReaders.flatMap((each) => transformsIn(each)));
+  const applied = new Set(readerSchemasOf(rows).flatMap((each) => transformsIn(each)));
   const repeated = partsOf(schema).filter(([, part]) => transformsIn(part).some((transform) => applied.has(transform)));
   return repeated.length === 0 ? rows : rows.filter(checkTransforms.bind(undefined, method, repeated));
 }

@@ -1,7 +1,7 @@
 /** Prepares a batch of a streaming query for an upsert into a Delta table. */
 
 import type { RDD, SaveDeltaOptions } from "volley";
-import { plannerOfAction, TypeInference, type ZodSchema } from "volley/schema";
+import { plannerOfAction, TypeInference, writerSchema, type ZodSchema } from "volley/schema";
 import { openDelta } from "../delta/open-delta.js";
 import { planTable } from "../delta/plan-table.js";
 import type { DeltaBatch, DeltaCall } from "../delta/transaction-types.js";
@@ -41,7 +41,7 @@ export async function planKeyedBatch(
   rdd: RDD<unknown>,
   { options, key, sequenceBy, isTable, batch }: KeyedBatch,
 ) {
-  const schema = options.schema as ZodSchema | undefined;
+  const schema = writerSchema(rdd, options.schema as ZodSchema | undefined);
   const format: ChangeFormat = { key, sequenceBy, schema, isTable };
   const upsert = { key, sequenceBy, deleteWhere: isTable ? `${CHANGE_FIELD} = 'delete'` : undefined };
   const target = await openDelta(call, upsertOperation(upsert, options, batch));

@@ -3,7 +3,7 @@
 import type { DeltaCommit, RDD, SaveDeltaOptions, SaveResult } from "volley";
 import { type Batch, CallSite, type Planner, type TaskOutput, withCallSite } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
-import { plannerOfAction, requireStorable, typeOfSchema, type ZodSchema } from "volley/schema";
+import { plannerOfAction, requireStorable, typeOfSchema, writerSchema, type ZodSchema } from "volley/schema";
 import { checkFormatOptions } from "../base/options.js";
 import { warnOfRepeatedTransforms, withTransformCheck } from "../base/repeated-transforms.js";
 import { countedDeltaSave, openAndWriteDelta, writeDelta } from "../delta/commit.js";
@@ -41,7 +41,7 @@ export async function saveAsDeltaTable(
   checkDeltaSave(method, options);
   const site = new CallSite(method);
   const call = { context: rdd.context, path, site, signal: options.signal };
-  const schema = options.schema as ZodSchema | undefined;
+  const schema = writerSchema(rdd, options.schema as ZodSchema | undefined);
   const {
     rdd: rows,
     keep,
@@ -69,7 +69,7 @@ export async function saveAsDeltaTable(
 /** Plans the commit of a streaming batch, which is cached. The trial and the write share that one examination of its rows. */
 export async function planDeltaBatch(call: DeltaCall, rdd: RDD<unknown>, options: SaveDeltaOptions, batch: DeltaBatch) {
   const { site } = call;
-  const schema = options.schema as ZodSchema | undefined;
+  const schema = writerSchema(rdd, options.schema as ZodSchema | undefined);
   // An empty batch is checked against the log too, because it may come from a restored checkpoint.
   const target = await openDelta(call, { name: "WRITE", options, batch });
   const planned = await deltaPlanner(rdd, { schema, examine: "all" }, site.operator)(target, plannerOfAction(call));

@@ -10,6 +10,7 @@ import {
   requireStorable,
   typeOfSchema,
   type ValueType,
+  writerSchema,
   type ZodSchema,
 } from "volley/schema";
 import { ARROW } from "../arrow/arrow-types.js";
@@ -60,7 +61,8 @@ export async function saveRecords(
   const method = METHODS[format];
   checkFormatOptions("save", format, options, method);
   const { singleFile = false } = options;
-  const settings = saveSettings(format, method, options, path);
+  const stated = saveSettings(format, method, options, path);
+  const settings = { ...stated, schema: writerSchema(given, stated.schema) };
   const rows = withTransformCheck(given, settings.schema, method);
   // Without the shuffle, the whole last stage would run in one task.
   const { rdd, keep, release } = keepableRows(
@@ -117,7 +119,8 @@ export async function trialSave(
   method: string,
   options: SaveFileOptions,
 ): Promise<TrialWrite> {
-  const settings = { ...saveSettings(format, method, options, ""), compression: undefined };
+  const stated = saveSettings(format, method, options, "");
+  const settings = { ...stated, schema: writerSchema(rdd, stated.schema), compression: undefined };
   const keys = settings.partitionBy.map((name) => ({ name, type: undefined }));
   const needsColumns = format !== "json" || keys.length > 0;
   const planner = plannerOfAction({ site: new CallSite(method), signal: undefined });

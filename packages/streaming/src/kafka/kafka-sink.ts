@@ -1,6 +1,7 @@
 import type { RDD, Resource, VolleyContext } from "volley";
 import { checkOptions, partitionOfKey, postEvent } from "volley/extend";
 import { formatRow, type Warn } from "volley/internal";
+import { writerSchema } from "volley/schema";
 import { invalidArgument, requireOneOf, requireText } from "../core/arguments.js";
 import { type Encodable, type KafkaSinkFormat, parseFormat, resolveOutputFormat } from "../records/formats.js";
 import { currentQuery } from "../sinks/current-query.js";
@@ -115,7 +116,10 @@ export function kafkaSink<
       const client =
         contextToClient.get(context) ?? context.resource(createClient.bind(undefined, cluster), closeClient);
       contextToClient.set(context, client);
-      const messages = { topic, key, value, compression, batchTimeMs };
+      const [ofKeys, ofValues] = [key, value].map(
+        (field) => field && { ...field, schema: writerSchema(rdd, field.schema) },
+      );
+      const messages = { topic, key: ofKeys, value: ofValues, compression, batchTimeMs };
       // After a restore, empty batches could pass the last written id unnoticed, and later ones would repeat rows.
       const checks = { checksEmptyPartitions: previous === undefined, mayReject: query?.reject !== undefined };
       const target = { ...messages, ...checks, cluster, client, transactionalId, queryId, batchId };

@@ -8,6 +8,7 @@ import {
 } from "volley";
 import { checkOptions, createSourceAsync, postEvent } from "volley/extend";
 import type { Warn } from "volley/internal";
+import { declareReaderSchemas } from "volley/schema";
 import { requireCount, requireOneOf, requireText } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { type Decoded, type FieldFormat, type KafkaFormat, parseFormat } from "../records/formats.js";
@@ -256,7 +257,8 @@ class KafkaReader implements SourceReader<unknown> {
     const connection = { cluster, client: this.#slotClient, hints: this.#client.hints };
     const settings = { ...connection, key, value, topicIds: (end as Position).topicIds, losses: this.#taskLosses };
     const read = readRange.bind(undefined, settings);
-    return createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" }).flatMap(rowsOfChunk);
+    const chunks = createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" });
+    return declareReaderSchemas(chunks, key?.schema, value?.schema).flatMap(rowsOfChunk);
   }
 
   async awaitRecovery(failure: Error, outageMs: number): Promise<void> {

@@ -68,8 +68,10 @@ export type Decoded<F> = F extends { readonly schema: RowSchema<infer T> }
       : unknown;
 
 /** The type of the keys or values that a format encodes. */
-export type Encodable<F> = F extends { readonly schema: { readonly _zod: { readonly input: infer T } } }
-  ? T
+export type Encodable<F> = F extends {
+  readonly schema: { readonly _zod: { readonly input: infer T; readonly output: infer Output } };
+}
+  ? T | Output
   : F extends undefined
     ? string | Uint8Array
     : Decoded<F>;

@@ -26,9 +26,10 @@ import { writeGoodRows } from "./write-good-rows.js";
 import { writeOnce } from "./written-batches.js";
 
 /** The options of `deltaSink`. `partitionBy` and `mergeSchema` mean the same as in `saveAsDeltaTable`. */
-export interface DeltaSinkOptions<T = unknown> extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
+export interface DeltaSinkOptions<T = unknown, Output = unknown>
+  extends Pick<SaveDeltaOptions, "partitionBy" | "mergeSchema"> {
   /** A zod schema that validates the rows and gives new columns their types. Without it, the rows of a batch do. */
-  readonly schema?: { readonly _zod: { readonly input: T } } | undefined;
+  readonly schema?: { readonly _zod: { readonly input: T; readonly output: Output } } | undefined;
   /**
    * The columns that identify a row. With them, each batch is an upsert, and the removed keys of a table from `toTable` are
    * deleted. It needs the package that `volley/sql` needs.
@@ -66,10 +67,10 @@ function areNames(value: unknown): boolean {
  * @throws TABLE_CONFLICT from the query, if the table's schema changes during a batch. A restart continues
  * @example deltaSink("orders", { schema: Order, partitionBy: ["day"] })
  */
-export function deltaSink<T = unknown>(
+export function deltaSink<T = unknown, Output = T>(
   path: string | URL,
-  options: DeltaSinkOptions<T> = {},
-): Sink<T> & { readonly acceptsTables?: true } {
+  options: DeltaSinkOptions<T, Output> = {},
+): Sink<T | Output> & { readonly acceptsTables?: true } {
   requirePath(path, `${METHOD}: the table`);
   checkFormatOptions("save", "delta", options, METHOD, {
     without: ["mode", "signal", "replaceWhere", "overwriteSchema", "idempotencyKey"],
@@ -96,7 +97,7 @@ export function deltaSink<T = unknown>(
       `${METHOD} needs the option key to write ${what}, because a later row replaces an earlier one`,
     );
   };
-  const sink: Sink<T> & AttachableSink & { readonly acceptsTables: true } = {
+  const sink: Sink<T | Output> & AttachableSink & { readonly acceptsTables: true } = {
     acceptsTables: true,
     storesExactValues: true,
     unkeyed: key === undefined ? { name: METHOD, overwrites: "allTotals", isChangelog: false } : undefined,

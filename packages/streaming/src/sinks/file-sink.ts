@@ -20,9 +20,9 @@ import { reportBatch } from "./written-batches.js";
 type WriterOptions<O> = Omit<O, "schema" | "mode" | "signal" | "singleFile">;
 
 /** The options of `fileSink`: a format, and the options of its writer, such as `saveAsCsvFile`. */
-export type FileSinkOptions<T = unknown> = {
+export type FileSinkOptions<T = unknown, Output = unknown> = {
   /** A zod schema that validates the rows and gives all batches the same columns. */
-  readonly schema?: { readonly _zod: { readonly input: T } } | undefined;
+  readonly schema?: { readonly _zod: { readonly input: T; readonly output: Output } } | undefined;
   /** Allows totals in the output modes "update" and "complete", so that the directory has every version of each. */
   readonly changelog?: boolean | undefined;
 } & (
@@ -61,10 +61,10 @@ const SAVE_METHODS = {
  *   restored checkpoint lacks
  * @example fileSink("orders", { format: "parquet", schema: Order, partitionBy: ["day"] })
  */
-export function fileSink<T = unknown>(
+export function fileSink<T = unknown, Output = T>(
   path: string | URL,
-  options?: FileSinkOptions<T> | { readonly format?: undefined; readonly changelog: boolean },
-): Sink<T> {
+  options?: FileSinkOptions<T, Output> | { readonly format?: undefined; readonly changelog: boolean },
+): Sink<T | Output> {
   requirePath(path, "fileSink: the directory");
   if (options !== undefined)
     checkFileOptions("save", options, "fileSink", {
@@ -89,7 +89,7 @@ export function fileSink<T = unknown>(
     await rows[SAVE_METHODS[format]](target, { ...writerOptions, mode });
   }
 
-  const sink: Sink<T> & AttachableSink = {
+  const sink: Sink<T | Output> & AttachableSink = {
     storesExactValues: true,
     unkeyed: { name: "fileSink", isChangelog: changelog },
     [DESTINATION]: destinationOfPath(path),

@@ -1,6 +1,6 @@
 /** Walks a zod schema. */
 
-import { isZodSchema, type ZodSchema } from "volley/schema";
+import { isZodSchema, type ZodSchema } from "./from-zod.js";
 
 /** The kinds of schemas and checks that hold a function of the user. A default value may be one, too. */
 const WITH_FUNCTIONS: ReadonlySet<unknown> = new Set([
@@ -13,29 +13,32 @@ const WITH_FUNCTIONS: ReadonlySet<unknown> = new Set([
   "lazy",
 ]);
 
+/** The members of a definition that hold a schema or an array of them. The `shape` of an object has its fields. */
+export const CHILD_KEYS = [
+  "innerType",
+  "in",
+  "out",
+  "element",
+  "keyType",
+  "valueType",
+  "left",
+  "right",
+  "items",
+  "rest",
+  "options",
+  "catchall",
+] as const;
+
+export function childrenOf({ _zod: { def } }: ZodSchema): ZodSchema[] {
+  const fields = def.type === "object" ? Object.values(def.shape) : [];
+  return [fields, ...CHILD_KEYS.map((key) => def[key])].flat().filter(isZodSchema);
+}
+
 /** Returns a schema and all the schemas in it. */
 export function schemasIn(root: ZodSchema): ZodSchema[] {
   const found = new Set([root]);
-  for (const { _zod } of found) {
-    const { def } = _zod;
-    const { innerType, out, element, keyType, valueType, left, right, items, rest, options, catchall } = def;
-    const fields = def.type === "object" ? Object.values(def.shape) : [];
-    const children = [
-      fields,
-      innerType,
-      def.in,
-      out,
-      element,
-      keyType,
-      valueType,
-      left,
-      right,
-      items,
-      rest,
-      options,
-      catchall,
-    ];
-    for (const child of children.flat().filter(isZodSchema)) found.add(child);
+  for (const schema of found) {
+    for (const child of childrenOf(schema)) found.add(child);
   }
   return [...found];
 }
