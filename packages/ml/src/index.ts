@@ -70,6 +70,7 @@ export type {
   ModelJSON,
   ModelOf,
   Regressor,
+  RowWith,
   Stage,
   ValueOfColumn,
   WithColumns,

@@ -3,7 +3,7 @@ import type { RddLike } from "volley/extend";
 import { columnError, type Numeric } from "../data/columns.js";
 import { zeros } from "../data/vector.js";
 import { parseParams, supervisedColumns } from "../model/schemas.js";
-import type { Column, LearnerParams } from "../model/types.js";
+import type { Column, LearnerParams, RowWith } from "../model/types.js";
 import { aggregate } from "../tasks/kernel.js";
 import { noRows, startRun } from "../tasks/run.js";
 import { type ClassMetrics, cellsOf, classMetrics, countConfusion } from "./class-metrics.js";
@@ -28,7 +28,7 @@ const MAX_MATRIX_CLASSES = 4096;
  * @see Spark's MulticlassMetrics, and scikit-learn's classification_report
  */
 export function classificationReport<
-  Row extends Column<Label | Prediction | Weight, Numeric>,
+  Row extends RowWith<Column<Label | Prediction | Weight, Numeric>>,
   Label extends string = "label",
   Prediction extends string = "prediction",
   Weight extends string = never,

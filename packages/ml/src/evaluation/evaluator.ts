@@ -1,6 +1,7 @@
 import type { ActionOptions, RDD } from "volley";
 import type { RddLike } from "volley/extend";
 import { withArgumentCheck } from "volley/internal";
+import type { RowWith } from "../model/types.js";
 import { type FitRun, startRun } from "../tasks/run.js";
 
 /** Computes a measure of quality from rows that have the columns `Input`. */
@@ -17,7 +18,7 @@ export interface Evaluator<Input> {
    * @example await regressionEvaluator({ metricName: "r2" }).evaluate(model.transform(heldOut))
    * @see Spark's Evaluator.evaluate
    */
-  evaluate<Row extends Input>(rows: RddLike<Row>, options?: ActionOptions): Promise<number>;
+  evaluate<Row extends RowWith<Input>>(rows: RddLike<Row>, options?: ActionOptions): Promise<number>;
 }
 
 export type ComputeMetric = (run: FitRun, rows: RDD<unknown>) => Promise<number>;

@@ -9,6 +9,9 @@ import type { FitOptions } from "../tasks/run.js";
 /** A row with the given column, or with each of a union of columns. A name that is not a literal cannot be checked. */
 export type Column<Name extends string, Value> = string extends Name ? object : { [Key in Name]: Value };
 
+/** The rows that have the columns of `Input`, and those whose columns are all `any`, as in a DataFrame without a row type. */
+export type RowWith<Input> = Input | { readonly [name: string]: { readonly "only any fits here": never } };
+
 /** The type of a column of `Row`, or `Fallback` if the compiler does not know it. */
 export type ValueOfColumn<Row, Name, Fallback> = Name extends keyof Row ? Row[Name] & Fallback : Fallback;
 
@@ -61,7 +64,7 @@ export interface Stage<Input, M> {
    * @example const model = await kMeans({ k: 3 }).fit(points, { onIteration: ({ loss }) => console.log(loss) })
    * @see Spark's Estimator.fit
    */
-  fit<Row extends Input>(rows: RddLike<Row>, options?: FitOptions): Promise<M>;
+  fit<Row extends RowWith<Input>>(rows: RddLike<Row>, options?: FitOptions): Promise<M>;
 }
 
 /** A model that may keep its data in RDDs, and then cannot become a function. */
@@ -71,7 +74,7 @@ export interface DistributedModel<C extends ModelColumns = ModelColumns> {
   /** Carries the types for the compiler. The property does not exist at run time. */
   readonly stageTypes?: { readonly input: C["input"]; readonly model: unknown };
   /** Resolves with this model, so that a fitted model can be a stage of a pipeline. */
-  fit<Row extends C["input"]>(rows: RddLike<Row>, options?: FitOptions): Promise<this>;
+  fit<Row extends RowWith<C["input"]>>(rows: RddLike<Row>, options?: FitOptions): Promise<this>;
   /**
    * Lazily adds the model's columns to each row. For a DataFrame, pass `await df.rdd()`.
    *
@@ -79,7 +82,7 @@ export interface DistributedModel<C extends ModelColumns = ModelColumns> {
    * @example await model.transform(rows).collect()
    * @see Spark's Transformer.transform
    */
-  transform<Row extends C["input"]>(rdd: RDD<Row>): RDD<WithColumns<Row, C["output"]>>;
+  transform<Row extends RowWith<C["input"]>>(rdd: RDD<Row>): RDD<WithColumns<Row, C["output"]>>;
   /**
    * Saves the model in a directory, from which `loadModel` reads it. `mode` is "errorIfExists", "overwrite" or "ignore".
    *
@@ -98,7 +101,7 @@ export interface Model<C extends ModelColumns = ModelColumns> extends Distribute
    *
    * @example model.toFunction()({ country: "fr", age: 30 }).prediction
    */
-  toFunction(): <Row extends C["input"]>(row: Row) => WithColumns<Row, C["output"]> | C["dropped"];
+  toFunction(): <Row extends RowWith<C["input"]>>(row: Row) => WithColumns<Row, C["output"]> | C["dropped"];
   /**
    * Returns the model as versioned data that survives `JSON.stringify`. `modelFromJSON` restores it.
    *

@@ -4,7 +4,7 @@ import { idKey } from "../data/columns.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { column, fraction, learnerColumns, parseParams } from "../model/schemas.js";
-import type { Column, FeatureModel, Stage, ValueOfColumn } from "../model/types.js";
+import type { Column, FeatureModel, RowWith, Stage, ValueOfColumn } from "../model/types.js";
 import type { FitOptions } from "../tasks/run.js";
 import { type FrequentItemset, findFrequentItemsets, type Item, readItems } from "./frequent-itemsets.js";
 
@@ -47,7 +47,7 @@ export interface FpGrowthModel<Items extends string, Prediction extends string, 
 export interface FpGrowthStage<Items extends string, Prediction extends string>
   extends Pick<Stage<Column<Items, readonly Item[]>, FpGrowthModel<Items, Prediction>>, "stageTypes"> {
   /** Works like `Stage.fit`. The model's items have the type of those in the rows. */
-  fit<Row extends Column<Items, readonly Item[]>>(
+  fit<Row extends RowWith<Column<Items, readonly Item[]>>>(
     rows: RddLike<Row>,
     options?: FitOptions,
   ): Promise<FpGrowthModel<Items, Prediction, ValueOfColumn<Row, Items, readonly Item[]>[number]>>;

@@ -7,7 +7,7 @@ import { dot } from "../data/vector.js";
 import { defineModel } from "../model/kinds.js";
 import { createStage } from "../model/model.js";
 import { column, learnerColumns, parseParams, seed } from "../model/schemas.js";
-import type { Column, Columns, DistributedModel, Stage, ValueOfColumn } from "../model/types.js";
+import type { Column, Columns, DistributedModel, RowWith, Stage, ValueOfColumn } from "../model/types.js";
 import { withArgs } from "../tasks/kernel.js";
 import type { FitOptions } from "../tasks/run.js";
 import { type Factor, factorize } from "./factorize.js";
@@ -59,7 +59,7 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
    */
   recommendForAllUsers(
     n: number,
-    options?: RecommendOptions<Column<User | Item, Id>>,
+    options?: RecommendOptions<RowWith<Column<User | Item, Id>>>,
   ): RDD<Recommendations<UserId, ItemId>>;
   /**
    * Like `recommendForAllUsers`, for the users in an RDD of ids or of rows with the users' column. Each has one row in the
@@ -68,15 +68,15 @@ export interface AlsModel<User extends string, Item extends string, Prediction e
    * @example model.recommendForUserSubset(vc.parallelize([{ user: "ann" }]), 10, { exclude: ratings })
    * @see Spark's ALSModel.recommendForUserSubset
    */
-  recommendForUserSubset<Row extends Id | Column<User, Id>>(
+  recommendForUserSubset<Row extends Id | RowWith<Column<User, Id>>>(
     users: RDD<Row>,
     n: number,
-    options?: RecommendOptions<Column<User | Item, Id>>,
+    options?: RecommendOptions<RowWith<Column<User | Item, Id>>>,
   ): RDD<Recommendations<UserId, ItemId>>;
   /** Like `recommendForAllUsers`, but returns the `n` users with the highest predicted ratings for each item. */
   recommendForAllItems(
     n: number,
-    options?: RecommendOptions<Column<User | Item, Id>>,
+    options?: RecommendOptions<RowWith<Column<User | Item, Id>>>,
   ): RDD<Recommendations<ItemId, UserId>>;
 }
 
@@ -87,7 +87,7 @@ export interface AlsStage<User extends string, Item extends string, Rating exten
     "stageTypes"
   > {
   /** Works like `Stage.fit`. The model's ids have the types of those in the rows. */
-  fit<R extends Column<User | Item, Id> & Column<Rating, Numeric>>(
+  fit<R extends RowWith<Column<User | Item, Id> & Column<Rating, Numeric>>>(
     rows: RddLike<R>,
     options?: FitOptions,
   ): Promise<AlsModel<User, Item, Prediction, ValueOfColumn<R, User, Id>, ValueOfColumn<R, Item, Id>>>;

@@ -8,7 +8,7 @@ import { numberedFeatures } from "../model/features.js";
 import { defineModel, type ModelKind } from "../model/kinds.js";
 import { createModel } from "../model/model.js";
 import { column, featureColumns, invalidOption, parseParams, seed } from "../model/schemas.js";
-import type { Column, FeatureModel, FeatureParams, WithColumns } from "../model/types.js";
+import type { Column, FeatureModel, FeatureParams, RowWith, WithColumns } from "../model/types.js";
 import { applyKernel, type Consumer, withArgs } from "../tasks/kernel.js";
 import { startRun } from "../tasks/run.js";
 import { bucketFinder, familyOf, type LshSettings } from "./hash-families.js";
@@ -53,8 +53,8 @@ export interface LshModel<In extends string, Out extends string> extends Feature
    * @see Spark's LSHModel.approxSimilarityJoin
    */
   approxSimilarityJoin<
-    A extends Column<In, VectorLike>,
-    B extends Column<In, VectorLike>,
+    A extends RowWith<Column<In, VectorLike>>,
+    B extends RowWith<Column<In, VectorLike>>,
     Dist extends string = "distCol",
   >(
     datasetA: RDD<A>,
@@ -70,7 +70,7 @@ export interface LshModel<In extends string, Out extends string> extends Feature
    * @example await model.approxNearestNeighbors(texts, query.features, 10)
    * @see Spark's LSHModel.approxNearestNeighbors
    */
-  approxNearestNeighbors<R extends Column<In, VectorLike>, Dist extends string = "distCol">(
+  approxNearestNeighbors<R extends RowWith<Column<In, VectorLike>>, Dist extends string = "distCol">(
     rows: RddLike<R>,
     key: VectorLike,
     numNearestNeighbors: number,

@@ -3,7 +3,7 @@ import type { RddLike } from "volley/extend";
 import { z } from "zod";
 import type { VectorLike } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
-import type { Column } from "../model/types.js";
+import type { Column, RowWith } from "../model/types.js";
 import { cacheDataset } from "../tasks/dataset.js";
 import { startRun } from "../tasks/run.js";
 import { requireFewFeatures, scatterMatrix } from "../tasks/scatter-matrix.js";
@@ -18,7 +18,7 @@ import { rankFeatures } from "./ranks.js";
  * @example const matrix = await correlation(rows, "features", "spearman")
  * @see Spark's Correlation.corr
  */
-export function correlation<Name extends string, Row extends Column<Name, VectorLike>>(
+export function correlation<Name extends string, Row extends RowWith<Column<Name, VectorLike>>>(
   rows: RddLike<Row>,
   col: Name,
   method: "pearson" | "spearman" = "pearson",

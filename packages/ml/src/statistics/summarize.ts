@@ -2,7 +2,7 @@ import type { ActionOptions } from "volley";
 import type { RddLike } from "volley/extend";
 import type { VectorLike } from "../data/vector.js";
 import { column, parseParams } from "../model/schemas.js";
-import type { Column } from "../model/types.js";
+import type { Column, RowWith } from "../model/types.js";
 import { summarizeColumn } from "../tasks/dataset.js";
 import type { Summary } from "../tasks/moments.js";
 import { startRun } from "../tasks/run.js";
@@ -15,7 +15,7 @@ import { startRun } from "../tasks/run.js";
  * @example const { mean, std } = await summarize(rows, "features")
  * @see Spark's Summarizer
  */
-export function summarize<Name extends string, Row extends Column<Name, VectorLike>>(
+export function summarize<Name extends string, Row extends RowWith<Column<Name, VectorLike>>>(
   rows: RddLike<Row>,
   col: Name,
   options: ActionOptions = {},

@@ -7,6 +7,7 @@ import type {
   CompositeModel,
   InputOf,
   ModelOf,
+  RowWith,
   Stage,
   WithColumns,
 } from "../model/types.js";
@@ -66,7 +67,7 @@ export type PipelineModel<Row, Models extends readonly unknown[]> = CompositeMod
  * Accepts any stage if `Row` has the columns `Input`. Otherwise no stage is accepted, and the compiler's message shows
  * the columns that are missing or have the wrong type.
  */
-export type RequireColumns<Row, Input> = [Row] extends [Input]
+export type RequireColumns<Row, Input> = [Row] extends [RowWith<Input>]
   ? unknown
   : {
       readonly "the rows lack these columns": {

@@ -21,7 +21,8 @@ import type { Pipeline } from "./pipeline-types.js";
  *   .fit(people)
  * @see Spark's Pipeline
  */
-export function pipeline<Row extends object>(...none: []): Pipeline<Row> {
+// biome-ignore lint/suspicious/noExplicitAny: without a type argument, the columns are unknown
+export function pipeline<Row extends object = Record<string, any>>(...none: []): Pipeline<Row> {
   if (none.length > 0)
     throw new VolleyError("INVALID_ARGUMENT", "pipeline takes no arguments; use pipeline().add(stage)");
   return pipelineOf([]) as Pipeline<Row>;
