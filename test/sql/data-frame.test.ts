@@ -115,7 +115,7 @@ describe("transformations", () => {
         arithmetic: c.n.plus(1).minus(0.75).div(2).mod(2),
         rounded: f.round(f.abs(c.n), 1),
         text: f.concat(f.upper(f.substring(c.s, 2, 3)), "-", f.length(c.s)),
-        tests: c.s.like("H%").and(c.n.between(-8, 0)).and(c.s.isin("a", "b").not()).or(false),
+        tests: c.s.like("H%").and(c.n.between(-8, 0)).and(c.s.isin("a", "b").not()).or(f.lit(false)),
         size: f.when(c.n.gt(0), "positive").when(c.n.lt(0), "negative").otherwise("zero"),
         fallback: f.coalesce(f.when(c.n.eqNullSafe(null), 1), 2),
         month: f.year(c.day).times(100).plus(f.month(c.day)),

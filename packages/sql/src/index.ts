@@ -4,11 +4,11 @@ import { defineErrors } from "volley/extend";
 import { preloadInSlot } from "volley/internal";
 import { BaseDataFrame } from "./api/base-data-frame.js";
 import { Column, SortOrder, WindowSpec } from "./api/column.js";
+import { COLUMN_MAKERS } from "./api/column-makers.js";
 import { DataFrame } from "./api/data-frame.js";
 import { GroupedData, PivotedData } from "./api/grouped-data.js";
+import { setColumnMakers } from "./api/lost-conditions.js";
 import { recordMethods } from "./api/recorded-calls.js";
-import { refuseTestedColumn } from "./api/tested-columns.js";
-import { checkOtherColumns } from "./api/unused-columns.js";
 import { duckdb } from "./base/duckdb.js";
 import { ERROR_CODES } from "./error-codes.js";
 // The declarations keep only this form of import, and need it for the library's members of `ErrorCode`.
@@ -55,6 +55,7 @@ export {
   type RowOptions,
   type RowWith,
   type SameColumns,
+  type ShowOptions,
   type SortKeys,
   type UnitedByName,
   type Widened,
@@ -381,6 +382,7 @@ export type {
   Simplify,
   StoredAs,
   Untyped,
+  UntypedSchema,
   ValueOf,
   WithBigints,
   WithColumns,
@@ -426,4 +428,4 @@ export type { ListingOptions } from "./sources/listing-options.js";
 defineErrors(ERROR_CODES);
 preloadInSlot(duckdb);
 recordMethods(BaseDataFrame, DataFrame, GroupedData, PivotedData, Column, SortOrder, WindowSpec);
-checkOtherColumns(refuseTestedColumn);
+setColumnMakers(COLUMN_MAKERS);

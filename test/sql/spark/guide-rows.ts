@@ -91,7 +91,7 @@ export const DIFFERENCES: Record<string, [spark: Side, volley: Side][]> = {
   "A column without a name": [
     [
       ["spark.sql('select count(*)').columns", ["count(1)"]],
-      ["session.sparkSql('select count(*)').columns()", ["count_star()"]],
+      ["session.sql('select count(*)').columns()", ["count_star()"]],
     ],
   ],
   "`union`, `intersect`, `except`": [

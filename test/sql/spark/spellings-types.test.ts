@@ -1,6 +1,7 @@
 /** Checks of the types of ported jobs, which `npm run typecheck` makes. The functions are never called. */
 
 import { expect, expectTypeOf, it } from "vitest";
+import * as ml from "volley/ml";
 import type * as F from "volley/sql";
 import { col, window } from "volley/sql";
 
@@ -35,6 +36,27 @@ function fieldsAndKeys(sales: F.DataFrame<Sale>) {
   sales.select("store.city");
   // @ts-expect-error: there is no such column
   sales.groupBy("town");
+}
+
+async function untypedRowsInMl(session: F.SqlSession, sales: F.DataFrame<Sale>) {
+  const frame = session.createDataFrame([[1, 2, 3]], ["x", "y", "label"]);
+  const assembler = ml.vectorAssembler({ inputCols: ["x", "y"], outputCol: "features" });
+  const rows = (await assembler.fit(frame)).transform(await frame.rdd());
+  const model = await ml.linearRegression().fit(rows);
+  await ml.regressionEvaluator().evaluate(model.transform(rows));
+  const chain = await ml.pipeline().add(assembler).add(ml.logisticRegression()).fit(frame);
+  expectTypeOf((await chain.transform(await frame.rdd()).first()).prediction).toBeNumber();
+  await Promise.all([ml.als().fit(frame), ml.fpGrowth().fit(frame), ml.correlation(frame, "features")]);
+  await Promise.all([ml.summarize(frame, "features"), ml.classificationReport(frame)]);
+  // @ts-expect-error: typed rows must have the columns
+  await ml.linearRegression().fit(sales);
+  await session.read
+    .schema(await sales.schema())
+    .csv("sales")
+    .show(5, false);
+  await session.read.json("sales", { schema: await sales.schema() }).show({ truncate: false });
+  // @ts-expect-error: this is JavaScript's comparison
+  sales.where((c) => c.id.gt(1).and(c.id !== undefined));
 }
 
 function untypedRows(rows: F.DataFrame, sales: F.DataFrame<Sale>) {
@@ -120,5 +142,5 @@ function longChain(rows: F.DataFrame<{ c0: number }>) {
 }
 
 it("is checked by the compiler", () => {
-  expect([fieldsAndKeys, untypedRows, longChain]).toHaveLength(3);
+  expect([untypedRowsInMl, fieldsAndKeys, untypedRows, longChain]).toHaveLength(4);
 });

@@ -50,10 +50,16 @@ export function givenSchema(schema: unknown, method: string): GivenSchema | unde
     // An object would put a name such as `2024` first.
     return { kind: "names", types: new Map(fields.map((field) => [field.name, typeName(field)])) };
   }
+  if (Array.isArray(schema) && schema.length > 0 && schema.every((column) => typeof column?.type === "string")) {
+    const names = schema.map(({ name }) => name);
+    requireNames(names, method);
+    requireDistinct(names);
+    return { kind: "names", types: new Map(schema.map(({ name, type }) => [name, type])) };
+  }
   const types = isRecord(schema) ? Object.values(schema) : [];
   if (types.length === 0 || !types.every((type) => typeof type === "string")) {
     const expected =
-      'a schema of zod 4, such as z.object({ id: z.int() }), of type names, such as { id: "integer" }, in Spark\'s DDL, such as "id int, tags array<string>", or a StructType';
+      'a schema of zod 4, such as z.object({ id: z.int() }), of type names, such as { id: "integer" }, in Spark\'s DDL, such as "id int, tags array<string>", a StructType, or the result of await df.schema()';
     throw invalidArgument(method, expected, schema);
   }
   requireNames(Object.keys(schema as object), method);

@@ -47,6 +47,7 @@ import { withKeys } from "./group-keys.js";
 import { GroupedData, ofAllNumbers } from "./grouped-data.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
 import { join, joinedNames, joinKind, joinOnKeys } from "./joins.js";
+import { refuseConjunction, trackColumns } from "./lost-conditions.js";
 import {
   type DropnaOptions,
   dropMissing,
@@ -82,7 +83,6 @@ import { SELECTED_ROWS, selectText } from "./select-text.js";
 import type { SqlSession } from "./session.js";
 import type { SessionState } from "./session-state.js";
 import { findPivot, pivot } from "./summaries.js";
-import { trackColumns } from "./unused-columns.js";
 
 /** @internal */
 export type Combine = (left: Frame, right: Frame, builder: QueryBuilder) => Frame | Promise<Frame>;
@@ -326,7 +326,7 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
     const names = namesOf(columns, "drop");
     const known = this.node.names;
     const kept = frames.plainNames(names, known) && frames.withoutNames(known, names);
-    return this.derive("drop", (input) => frames.drop(input, names), kept ?? null);
+    return this.derive("drop", (input, builder) => frames.drop(input, names, builder), kept ?? null);
   }
 
   /**
@@ -431,10 +431,11 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
    * Text is code, as in `sparkExpr`.
    *
    * @example orders.where("total > 10").where(col("country").eq("FR"))
-   * @throws INVALID_ARGUMENT if the function builds a condition and does not use it
+   * @throws INVALID_ARGUMENT if the function builds a condition and does not use it, or if `&&` has made the argument
    */
   where(condition: RowCondition<T & Q>): FrameOf<Kind, T, Q> {
     const [{ node }, checkUnused] = trackColumns("where", "condition", () => conditionOf(condition, "where"));
+    refuseConjunction();
     return this.derive("where", async (input, builder) => {
       await checkUnused(scopeOf(input), builder);
       return frames.withWiderRows(input, [node], builder, (rows, conditions) => conditions.reduce(filter, rows));
@@ -690,7 +691,11 @@ export abstract class BaseDataFrame<Kind extends FrameKind, T, Q> {
         pairs.map(([from]) => from),
         known,
       ) !== undefined;
-    return this.derive(method, (input) => frames.rename(input, pairs), (isPlain && known?.map(renamed)) || null);
+    return this.derive(
+      method,
+      (input, builder) => frames.rename(input, pairs, builder),
+      (isPlain && known?.map(renamed)) || null,
+    );
   }
 
   #join(

@@ -23,10 +23,10 @@ import { misplacedId } from "../spark/unsupported.js";
 import { declaredField, declaredItem } from "../types/zod-columns.js";
 import { invalidArgument, requireNames } from "./arguments.js";
 import { Identifier } from "./identifier.js";
+import { type ColumnKind, markBuilt, markUsed } from "./lost-conditions.js";
 import { takesName } from "./name-operands.js";
 import { isInCallback } from "./recorded-calls.js";
 import type { Simplify, ValueOf } from "./row-types.js";
-import { type ColumnKind, markBuilt, markUsed } from "./unused-columns.js";
 
 /** @internal Returns the type that a zod schema gave the values of an expression over `input`. */
 export type Declared = (input: Frame) => ValueType | undefined;
@@ -378,18 +378,12 @@ export class Column<out T = unknown> {
   }
 
   /** `AND` */
-  and<A extends boolean | Missing, O extends Condition | boolean | null>(
-    this: Column<A>,
-    other: O,
-  ): Result<boolean, A, O> {
+  and<A extends boolean | Missing, O extends Condition | null>(this: Column<A>, other: O): Result<boolean, A, O> {
     return connective("AND", this, other);
   }
 
   /** `OR` */
-  or<A extends boolean | Missing, O extends Condition | boolean | null>(
-    this: Column<A>,
-    other: O,
-  ): Result<boolean, A, O> {
+  or<A extends boolean | Missing, O extends Condition | null>(this: Column<A>, other: O): Result<boolean, A, O> {
     return connective("OR", this, other);
   }
 
@@ -719,6 +713,11 @@ export function compose<T>(
 }
 
 function connective<T>(operator: "AND" | "OR", left: unknown, right: unknown): Column<T> {
+  if (typeof right === "boolean")
+    throw new VolleyError(
+      "INVALID_ARGUMENT",
+      `${operator.toLowerCase()} takes a column, not ${right}. JavaScript's === and !== do not work on columns: write a.eq(b) and a.ne(b). For a constant, write lit(${right})`,
+    );
   const node = template([left, right].map(expressionOf), (first, second) => connect(operator, first, second));
   return new Column({ ...node, associative: operator }, CONDITION);
 }

@@ -52,6 +52,12 @@ export interface BatchKind extends FrameKind {
   readonly frame: DataFrame<this["row"], this["qualifiers"]>;
 }
 
+/** The options of `show`. */
+export interface ShowOptions extends ActionOptions {
+  /** Whether to cut values to 40 characters. The default is true. */
+  readonly truncate?: boolean | undefined;
+}
+
 /**
  * An immutable, lazy table with rows of type `T`. Transformations return a new DataFrame. Only actions read files and
  * report errors of SQL. `Q` has the columns under their qualified names, such as `s.price` after `alias("s")`. See
@@ -613,12 +619,18 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
   }
 
   /** Prints the first `n` rows as a table. Values are DuckDB's text, with whole numbers as in JavaScript, cut to 40 characters. */
-  show(n?: number, options?: ActionOptions): Promise<void>;
-  /** Prints the first 20 rows as a table. */
-  show(options: ActionOptions): Promise<void>;
-  async show(first: number | ActionOptions = 20, second: ActionOptions = {}): Promise<void> {
-    const [n, options] = isRecord(first) ? [20, first as ActionOptions] : [first, second];
-    if (isRecord(first) && Object.keys(second).length > 0) throw invalidArgument("show", "one options object", second);
+  show(n?: number, options?: ShowOptions | boolean): Promise<void>;
+  /** Prints the first 20 rows as a table. A boolean is the option `truncate`. */
+  show(options: ShowOptions | boolean): Promise<void>;
+  async show(first: number | ShowOptions | boolean = 20, second: ShowOptions | boolean = {}): Promise<void> {
+    const hasCount = typeof first !== "boolean" && !isRecord(first);
+    if (!hasCount && (!isRecord(second) || Object.keys(second).length > 0))
+      throw invalidArgument("show", "one options object", second);
+    const [n, given] = hasCount ? [first as number, second] : [20, first as ShowOptions | boolean];
+    const all: ShowOptions = typeof given === "boolean" ? { truncate: given } : given;
+    checkOptions(all, "show", ["signal", "truncate"]);
+    const { truncate = true, ...options } = all;
+    if (typeof truncate !== "boolean") throw invalidArgument("show", "true or false as truncate", truncate);
     requireInteger(n, "show", "the number of rows", 0);
     // Unlike a row, a table can have two columns of one name.
     let labels: string[] = [];
@@ -634,7 +646,7 @@ export class DataFrame<T = Row, Q = unknown> extends BaseDataFrame<BatchKind, T,
       const rows = await query.rows(false, (rdd: RDD<Record<string, string | null>>) => rdd.collect(options));
       const names = query.columns.map(({ name }) => name);
       const cells = rows.map((row) => names.map((name) => row[name] ?? null));
-      console.log(await formatTable(labels, cells, n));
+      console.log(await formatTable(labels, cells, n, truncate));
     });
   }
 

@@ -1,6 +1,7 @@
 /** The name of a column that has no alias. For a column, a cast, an operator or a plain call, it is Spark's. */
 
 import type { Expression } from "../expression/node.js";
+import { partsOfName } from "../frame/columns.js";
 import { withoutOrigin } from "../frame/origins.js";
 
 const UPPER_CASE =
@@ -8,7 +9,7 @@ const UPPER_CASE =
 const INFIX = /^[-+*/%<=>]+$/;
 
 export function defaultName(node: Expression): string {
-  if (node.kind === "name") return withoutOrigin(node.name).replace(/.*\./s, "");
+  if (node.kind === "name") return partsOfName(node.name).at(-1) ?? "";
   const [first] = node.kind === "call" ? node.operands : [];
   if (node.kind !== "call" || first === undefined) return textOf(node);
   if (node.name === "time_window") return "window";
@@ -19,7 +20,7 @@ export function defaultName(node: Expression): string {
 function textOf(node: Expression): string {
   switch (node.kind) {
     case "name":
-      return withoutOrigin(node.name);
+      return partsOfName(withoutOrigin(node.name)).join(".");
     case "column":
       return "input_file_name()";
     case "literal":

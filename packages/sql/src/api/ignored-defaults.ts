@@ -15,7 +15,7 @@ import {
   warnInProcess,
 } from "volley/internal";
 import { SPARK_FUNCTIONS } from "../spark/function-table.js";
-import { isBuilt } from "./unused-columns.js";
+import { isBuilt } from "./lost-conditions.js";
 
 type AnyNode = Parameters<typeof childrenOf>[0];
 type Logical = Extract<AnyNode, { type: "LogicalExpression" }>;

@@ -1,7 +1,7 @@
 /** The frames of `join` and `crossJoin`. */
 
 import { type Bound, call } from "../expression/node.js";
-import { columnNode, findColumn, itemOf, qualifiersOf, sameName, withIds } from "../frame/columns.js";
+import { columnNode, findColumn, itemOf, qualifiersOf, sameName, spelledAs, withIds } from "../frame/columns.js";
 import type { Frame, FrameColumn, Item, JoinFrame } from "../frame/node.js";
 import { invalidArgument } from "./arguments.js";
 import { type Names, withoutNames } from "./projections.js";
@@ -58,7 +58,7 @@ export function joinOnKeys(left: Frame, right: Frame, how: Kind, names: readonly
     const kept = sides[how === "right" ? 1 : 0];
     conditions.push(call("=", ...values));
     replaced.push(...sides);
-    const key = { ...kept, name: name.slice(-kept.name.length), isHidden: false };
+    const key = { ...kept, name: spelledAs(name, how === "right" ? other : one), isHidden: false };
     keys.push(how === "full" ? { ...key, value: call("coalesce", ...values), qualifier: undefined } : key);
     const hidden = sides.filter((side) => qualifiersOf(side).length > 0 && (how === "full" || side !== kept));
     if (!onlyFilters(how)) keys.push(...hidden.map((side) => ({ ...side, isHidden: true })));

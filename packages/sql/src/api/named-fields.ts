@@ -7,10 +7,14 @@ import {
   columnsNamed,
   type FieldPath,
   fieldNode,
+  fieldPathIfAny,
   findFieldPath,
   itemOf,
   itemsOf,
   matchingColumns,
+  missingColumn,
+  partsOfName,
+  scopeOf,
   starColumns,
 } from "../frame/columns.js";
 import { project } from "../frame/merge.js";
@@ -34,7 +38,7 @@ export function withFieldColumns(input: Frame, names: readonly string[]): Frame 
   const nested = names.filter((name) => !meansColumns(input, name) && !name.endsWith(".*"));
   const added = Array.from(new Set(nested), (name) => ({
     ...fieldItem(findFieldPath(input.columns, name)),
-    qualifier: name.slice(0, name.lastIndexOf(".")),
+    qualifier: partsOfName(name).slice(0, -1).join("."),
     isHidden: true,
   }));
   return added.length === 0 ? input : project(input, [...itemsOf(input), ...added]);
@@ -49,6 +53,21 @@ export async function usingFields(
   const rows = withFieldColumns(input, names);
   const result = await apply(rows);
   return rows === input ? result : project(result, itemsOf(result).slice(0, input.columns.length));
+}
+
+/**
+ * A method that ignores missing columns must not ignore `user.password`, which would stay in the rows.
+ *
+ * @throws SQL_ANALYSIS if a name reaches into a struct, a list or a map
+ */
+export async function refuseFields(input: Frame, names: readonly string[], builder: QueryBuilder): Promise<void> {
+  for (const name of names) {
+    const path = meansColumns(input, name) ? undefined : fieldPathIfAny(input.columns, name);
+    if (path === undefined) continue;
+    const type = await builder.typeIfValid(columnNode(path.column), scopeOf(input));
+    if (["STRUCT", "LIST", "MAP"].includes(type?.id ?? ""))
+      throw missingColumn(input.columns, [path.column.name, ...path.fields].join("."));
+  }
 }
 
 function meansColumns(input: Frame, name: string): boolean {

@@ -26,6 +26,12 @@ const NAMES: ReadonlyMap<string, string> = new Map([
   ["versionasof", "version"],
 ]);
 
+const CSV_SYNTAX =
+  words(`comment emptyValue enforceSchema escape header ignoreleadingwhitespace ignoretrailingwhitespace
+  inferSchema nullValue quote quoteall sep`);
+const JSON_SYNTAX = words("allowcomments allowsinglequotes allowunquotedfieldnames primitivesasstring");
+const SYNTAX_OF_BOTH = words("dateFormat encoding multiLine timestampFormat");
+
 /** Spark's default, PERMISSIVE, makes nulls of a bad record. Volley returns the same rows if there is none, and otherwise fails. */
 const READ_MODES: Options = { dropmalformed: "skip", failfast: "fail", permissive: "fail" };
 const SAVE_MODES: Options = {
@@ -99,12 +105,25 @@ function fromText(name: string, text: string): unknown {
   return ["format", "mode", "compression", "partitionOverwriteMode"].includes(name) ? lower : text;
 }
 
+/** Spark ignores the options of CSV's and JSON's syntax in other formats, and jobs often give one chain to several. */
+function withoutOtherSyntax(format: string, options: Options): Options {
+  const isOther = (name: string) => {
+    if (CSV_SYNTAX.has(name)) return format !== "csv";
+    if (JSON_SYNTAX.has(name)) return format !== "json";
+    return SYNTAX_OF_BOTH.has(name) && !["csv", "json"].includes(format) && (format !== "text" || name !== "encoding");
+  };
+  return Object.fromEntries(Object.entries(options).filter(([name]) => !isOther(name)));
+}
+
 /** Returns the options of a reader. As in Spark, a CSV file has text unless `inferSchema` is set, and a schema goes by position. */
-export function readOptions(format: string, { mode, ...options }: Options): Options {
+export function readOptions(format: string, given: Options): Options {
+  const { mode, ...options } = withoutOtherSyntax(format, given);
   if (mode !== undefined) {
     if (!Object.hasOwn(READ_MODES, mode as string))
       throw invalidArgument("the option mode", "PERMISSIVE, DROPMALFORMED or FAILFAST", mode);
-    options.badRecords = READ_MODES[mode as string];
+    // In other formats, only a zod schema can find a record bad.
+    if (["csv", "json"].includes(format) || isZodSchema(options.schema))
+      options.badRecords = READ_MODES[mode as string];
   }
   const { schema } = options;
   // Spark lets every column of a file be null.
@@ -116,7 +135,8 @@ export function readOptions(format: string, { mode, ...options }: Options): Opti
   return { ...options, header: options.header ?? false, inferSchema: undefined, enforceSchema: byPosition };
 }
 
-export function saveOptions(format: string, { partitionOverwriteMode, ...options }: Options): Options {
+export function saveOptions(format: string, given: Options): Options {
+  const { partitionOverwriteMode, ...options } = withoutOtherSyntax(format, given);
   const { mode, compression } = options;
   if (Object.hasOwn(SAVE_MODES, mode as string)) options.mode = SAVE_MODES[mode as string];
   if (partitionOverwriteMode !== undefined && partitionOverwriteMode !== "dynamic")

@@ -29,7 +29,7 @@ import { type Field, isInteger } from "../types/sql-type.js";
 import { declaredField } from "../types/zod-columns.js";
 import type { Key } from "./column-arguments.js";
 import { FILE_NAME, readsFileName, withFileName, withFileNameFor } from "./file-names.js";
-import { itemsNamed } from "./named-fields.js";
+import { itemsNamed, refuseFields } from "./named-fields.js";
 
 /** The names of a DataFrame's columns, or undefined if only an action can find them. */
 export type Names = readonly string[] | undefined;
@@ -38,9 +38,9 @@ export function withoutNames(names: Names, dropped: readonly string[]): Names {
   return names?.filter((name) => !dropped.some((other) => sameName(other, name)));
 }
 
-/** Returns `names`, unless one may be qualified or a star. `known` are those of the input. */
+/** Returns `names`, unless one may be qualified, quoted or a star. `known` are those of the input. */
 export function plainNames(names: readonly string[], known: Names): Names {
-  return names.every((name) => !/[.*]/.test(name) || known?.includes(name)) ? names : undefined;
+  return names.every((name) => !/[.*`]/.test(name) || known?.includes(name)) ? names : undefined;
 }
 
 /** Marks items whose order the user has written. */
@@ -162,7 +162,8 @@ export async function withWiderRows(
 }
 
 /** A plain name drops all columns that have it, and a name that the input lacks drops none. */
-export function drop(input: Frame, names: readonly string[]): Frame {
+export async function drop(input: Frame, names: readonly string[], builder: QueryBuilder): Promise<Frame> {
+  await refuseFields(input, names, builder);
   const dropped = names.flatMap((name) => {
     const found = matchingColumns(input.columns, name);
     return (found.length > 0 ? found : starColumns(input, name)).map(({ id }) => id);
@@ -175,7 +176,16 @@ export function drop(input: Frame, names: readonly string[]): Frame {
 }
 
 /** Renames columns one after the other. A new name has no qualifier. */
-export function rename(input: Frame, pairs: readonly (readonly [from: string, to: string])[]): Frame {
+export async function rename(
+  input: Frame,
+  pairs: readonly (readonly [from: string, to: string])[],
+  builder: QueryBuilder,
+): Promise<Frame> {
+  await refuseFields(
+    input,
+    pairs.map(([from]) => from),
+    builder,
+  );
   let { columns } = input;
   for (const [from, name] of pairs) {
     const found = matchingColumns(columns, from);

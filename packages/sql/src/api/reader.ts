@@ -13,6 +13,7 @@ import { CallSite, checkOptions, type OptionRule } from "volley/extend";
 import { checkedIcebergOptions, checkFormatOptions, csvCharacters, readRecordFiles } from "volley/formats";
 import { canonicalEncoding, withoutSecrets } from "volley/internal";
 import { copyOfData, isZodSchema } from "volley/schema";
+import { resolveSchema } from "../analysis/schema.js";
 import { GENERATED_PREFIX } from "../base/sql-text.js";
 import { jsonValue } from "../delta/values.js";
 import type { QueryNode } from "../execution/query-builder.js";
@@ -29,16 +30,14 @@ import { rowsTable } from "../sources/pieces-table.js";
 import { recordTable } from "../sources/record-table.js";
 import type { Action, GivenSchema, Table } from "../sources/table.js";
 import { csvFormat, jsonFormat } from "../sources/text-formats.js";
-import { parseSchema } from "../spark/text/parse-columns.js";
 import { lineToRow } from "../task/text-file.js";
-import { tableSqlType } from "../types/delta-types.js";
 import { scalarType } from "../types/sql-type.js";
 import { givenSchema, invalidArgument, namesInSchema, tablePath } from "./arguments.js";
 import { DataFrame } from "./data-frame.js";
-import { OptionChain, readOptions } from "./option-chain.js";
+import { OptionChain, type Options, readOptions } from "./option-chain.js";
 import { withSchema } from "./projections.js";
 import { recordCall } from "./recorded-calls.js";
-import type { Row, RowOf, Schema } from "./row-types.js";
+import type { Row, RowOf, Schema, UntypedSchema } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 import { nameParts } from "./table-names.js";
 
@@ -135,7 +134,7 @@ interface Steps {
 }
 
 interface SchemaOptions extends TextOptions {
-  readonly schema?: Schema | RowSchema | string | undefined;
+  readonly schema?: Schema | RowSchema | UntypedSchema | undefined;
 }
 
 /**
@@ -158,7 +157,7 @@ export class DataFrameReader extends OptionChain {
   }
 
   /** Sets the option `schema`. */
-  schema(schema: string | Schema | RowSchema): this {
+  schema(schema: UntypedSchema | Schema | RowSchema): this {
     return this.option("schema", schema);
   }
 
@@ -182,6 +181,12 @@ export class DataFrameReader extends OptionChain {
     return this.collected(given, (options) => readOptions(format, options));
   }
 
+  #skipOption({ badRecords }: TextOptions = {}) {
+    const { mode } = this.collected<Options>({}, (options) => options);
+    if (mode === "dropmalformed") return "dropMalformed";
+    return badRecords === "fail" ? undefined : badRecords;
+  }
+
   /**
    * Reads the columns of Parquet files that a zod schema names.
    *
@@ -198,22 +203,24 @@ export class DataFrameReader extends OptionChain {
    */
   parquet<T = Row>(
     paths: Paths,
-    options?: PathOptions & { readonly schema?: string | undefined; readonly mergeSchema?: boolean | undefined },
+    options?: PathOptions & { readonly schema?: UntypedSchema | undefined; readonly mergeSchema?: boolean | undefined },
   ): DataFrame<T>;
   parquet(paths: Paths, given?: SchemaOptions & { readonly mergeSchema?: boolean | undefined }): DataFrame<unknown> {
     const options = this.#options("parquet", given);
     // Most scripts pass no options, and then need not load the formats.
     if (options === undefined) return this.#read(PARQUET, paths, {});
-    if (typeof options?.schema === "string") {
+    const hasTypeNames = typeof options?.schema === "string" || Array.isArray(options?.schema);
+    const schema = hasTypeNames ? givenSchema(options.schema, "read.parquet") : undefined;
+    if (schema?.kind === "names") {
       const { node } = new DataFrameReader(this.#session).parquet(paths, {
         ...options,
         schema: undefined,
         mergeSchema: true,
       });
-      const fields = parseSchema(options.schema, "read.parquet");
-      const columns = fields.map(({ name, type }) => ({ name, type: tableSqlType(type) }));
-      if (options.pathColumn !== undefined) columns.push({ name: options.pathColumn, type: scalarType("VARCHAR") });
-      const build: QueryNode["build"] = async (builder) => withSchema(await node.build(builder), columns, builder);
+      const types = new Map(schema.types);
+      if (options.pathColumn !== undefined) types.set(options.pathColumn, "varchar");
+      const build: QueryNode["build"] = async (builder) =>
+        withSchema(await node.build(builder), await resolveSchema(builder.action.analyzer, types), builder);
       return new DataFrame(this.#session, recordCall({ ...node, build }, "read.parquet", [options.schema]));
     }
     checkFormatOptions("read", "parquet", options, "read.parquet", {
@@ -236,11 +243,11 @@ export class DataFrameReader extends OptionChain {
   /** Reads one JSON object per line. The schema selects fields by name and determines the row type. */
   json<const S extends Schema>(paths: Paths, options: JsonOptions & { readonly schema: S }): DataFrame<RowOf<S>>;
   /** Reads one JSON object per line, with the types that JSON states, or those of a schema in Spark's DDL. The type argument is not checked. */
-  json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: string | undefined }): DataFrame<T>;
+  json<T = Row>(paths: Paths, options?: JsonOptions & { readonly schema?: UntypedSchema | undefined }): DataFrame<T>;
   json(paths: Paths, given?: JsonOptions & SchemaOptions): DataFrame<unknown> {
     const options = this.#options("json", given);
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
-    return this.#read(jsonFormat(options?.multiLine, skipOption(options)), paths, options ?? {});
+    return this.#read(jsonFormat(options?.multiLine, this.#skipOption(options)), paths, options ?? {});
   }
 
   /**
@@ -260,7 +267,7 @@ export class DataFrameReader extends OptionChain {
    * Reads CSV files, and infers numbers, booleans, dates and timestamps. A schema in Spark's DDL works like one of type
    * names. The type argument is not checked.
    */
-  csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: string | undefined }): DataFrame<T>;
+  csv<T = Row>(paths: Paths, options?: CsvOptions & { readonly schema?: UntypedSchema | undefined }): DataFrame<T>;
   csv(paths: Paths, given: CsvOptions & SchemaOptions = {}): DataFrame<unknown> {
     const options = this.#options("csv", given);
     const method = "read.csv";
@@ -298,7 +305,7 @@ export class DataFrameReader extends OptionChain {
       dateFormat,
       timestampFormat,
     };
-    const format = csvFormat(dialect, skipOption(options));
+    const format = csvFormat(dialect, this.#skipOption(options));
     return this.#read(format, paths, others, emptyValue === null ? withoutEmptyStrings : undefined);
   }
 
@@ -504,10 +511,6 @@ function pathList(paths: Paths, method: string): (string | URL)[] {
   if (list.length > 0 && list.every((path) => path instanceof URL || (typeof path === "string" && path !== "")))
     return list;
   throw invalidArgument(method, "a path or an array of paths", paths);
-}
-
-function skipOption({ badRecords }: TextOptions = {}) {
-  return badRecords === "fail" ? undefined : badRecords;
 }
 
 function rejectBadRecords({ badRecords }: SchemaOptions, method: string): void {

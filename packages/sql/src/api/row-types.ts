@@ -7,6 +7,9 @@ export type Row = Record<string, any>;
 /** Maps column names to DuckDB's type names, such as `"double"`, `"varchar[]"` or `"integer not null"`. */
 export type Schema = Readonly<Record<string, string>>;
 
+/** A schema that gives the rows no type: text in Spark's DDL, or the result of `await df.schema()`. */
+export type UntypedSchema = string | readonly { readonly name: string; readonly type: string }[];
+
 /** Names a class of DataFrames without its type arguments, which TypeScript cannot pass as a type parameter. */
 export interface FrameKind {
   /** The type of the rows, which `FrameOf` fills in. */

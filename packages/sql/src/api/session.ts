@@ -3,10 +3,12 @@ import { CallSite, checkOptions, withCallSite } from "volley/extend";
 import { copyOfValue, driverOnlyNames, requireInteger, withArgumentCheck } from "volley/internal";
 import { isRecord, withJsonResults } from "volley/schema";
 import { Analyzer } from "../analysis/analyzer.js";
+import { requireDistinct } from "../analysis/schema.js";
 import type { QueryNode } from "../execution/query-builder.js";
 import { rowsTable } from "../sources/pieces-table.js";
 import type { SessionSettings, Table } from "../sources/table.js";
 import { splitStatements } from "../spark/text/tokens.js";
+import { namedRow } from "../task/ingest-rows.js";
 import {
   givenSchema,
   invalidArgument,
@@ -23,7 +25,7 @@ import { IncrementalDataFrame } from "./incremental-data-frame.js";
 import { inspectionNode } from "./inspections.js";
 import { DataFrameReader } from "./reader.js";
 import { recordCall } from "./recorded-calls.js";
-import type { Row, RowOf, Schema, StoredAs } from "./row-types.js";
+import type { Row, RowOf, Schema, StoredAs, UntypedSchema } from "./row-types.js";
 import { RuntimeConfig } from "./runtime-config.js";
 import { SessionState, sessionToState, throwIfCancelled } from "./session-state.js";
 import { parseStatement } from "./statements/parse-statement.js";
@@ -327,16 +329,28 @@ export class SqlSession {
    *
    * @example session.createDataFrame([[1, "Ada"]], "id int, name string")
    */
-  createDataFrame<T = Row>(rows: readonly object[] | RDD<object>, schema: string): DataFrame<T>;
+  createDataFrame<T = Row>(rows: readonly object[] | RDD<object>, schema: UntypedSchema): DataFrame<T>;
+  /**
+   * Returns a DataFrame of arrays, with these names for their values. Types are inferred as for objects, except that a column of
+   * whole numbers is a BIGINT, as in PySpark. The type argument is not checked.
+   *
+   * @example session.createDataFrame([[1, "Ada"]], ["id", "name"])
+   */
+  createDataFrame<T = Row>(
+    rows: readonly (readonly unknown[])[] | RDD<readonly unknown[]>,
+    names: readonly string[],
+  ): DataFrame<T>;
   /**
    * Returns a DataFrame of objects, with types inferred from all rows of an array or from the first 1,000 of an RDD. A
    * number is a DOUBLE, a bigint a BIGINT, and a Date a TIMESTAMPTZ.
    */
   createDataFrame<T extends object>(rows: readonly T[] | RDD<T>): DataFrame<StoredAs<T>>;
-  createDataFrame(rows: readonly object[] | RDD<object>, schema?: Schema | RowSchema | string): DataFrame<unknown> {
-    if (!Array.isArray(rows) && !(rows instanceof RDD))
-      throw invalidArgument("createDataFrame", "an array or an RDD", rows);
-    const columns = givenSchema(schema, "createDataFrame");
+  createDataFrame(given: readonly object[] | RDD<object>, schema?: unknown): DataFrame<unknown> {
+    if (!Array.isArray(given) && !(given instanceof RDD))
+      throw invalidArgument("createDataFrame", "an array or an RDD", given);
+    const names = Array.isArray(schema) && typeof schema[0] === "string" ? [...schema] : undefined;
+    const columns = names === undefined ? givenSchema(schema, "createDataFrame") : undefined;
+    const rows = names === undefined ? given : withNames(given, names);
     const data = rows instanceof RDD ? rows : copyOfRows(this.#state.context, rows, columns?.kind === "zod");
     const site = new CallSite("createDataFrame");
     let table: Table | undefined;
@@ -344,12 +358,21 @@ export class SqlSession {
       site,
       names: namesInSchema(columns) ?? (data instanceof RDD ? undefined : namesInRows(data)),
       async build(builder) {
-        table ??= await rowsTable(data, columns, site, builder.action);
+        table ??= await rowsTable(data, columns, site, builder.action, { infersIntegers: names !== undefined });
         return builder.table(table);
       },
     };
-    return new DataFrame(this.#state, recordCall(node, "createDataFrame", []));
+    const frame = new DataFrame<Row>(this.#state, recordCall(node, "createDataFrame", []));
+    // An object puts a name such as `2024` first.
+    return names === undefined ? frame : frame.select(...names);
   }
+}
+
+function withNames(rows: readonly object[] | RDD<object>, names: readonly string[]): readonly object[] | RDD<object> {
+  requireNames(names, "createDataFrame");
+  requireDistinct(names);
+  const name = namedRow.bind(undefined, names);
+  return rows instanceof RDD ? rows.map(name) : rows.map(name);
 }
 
 /** The caller may change its rows after the call. A zod schema may ask for the instances that `toJSON` would replace. */

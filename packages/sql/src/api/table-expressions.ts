@@ -13,10 +13,10 @@ import { Column, requireColumn } from "./column.js";
 import { columnsOf } from "./column-arguments.js";
 import { sparkColumn } from "./functions/general.js";
 import { refuseIgnoredDefaults } from "./ignored-defaults.js";
+import { trackColumns } from "./lost-conditions.js";
 import { callBack } from "./recorded-calls.js";
 import type { SessionState } from "./session-state.js";
 import { fromSparkText, fromText, textNode } from "./text-query.js";
-import { trackColumns } from "./unused-columns.js";
 
 type Parameters = Readonly<Record<string, unknown>>;
 

@@ -26,11 +26,33 @@ export function qualifiersOf({ qualifier, origins = [] }: Omit<FrameColumn, "id"
   return qualifier === undefined ? origins : [qualifier, ...origins];
 }
 
-/** Returns all columns that a name can mean. A column whose own name has a dot wins over a qualifier. */
+/** Splits a name at the dots outside backticks. */
+function writtenParts(name: string): string[] {
+  return name.includes("`")
+    ? Array.from(`${name}.`.matchAll(/((?:`[^`]*`)+|[^.]*)\./g), ([, part = ""]) => part)
+    : name.split(".");
+}
+
+/** Returns the parts of a name without Spark's backticks, inside which a doubled one stands for itself. */
+export function partsOfName(name: string): string[] {
+  return writtenParts(name).map((part) => (/^`.+`$/s.test(part) ? part.slice(1, -1).replaceAll("``", "`") : part));
+}
+
+/** Returns the name of a column in the case in which a name that means it is written. */
+export function spelledAs(written: string, { name }: FrameColumn): string {
+  const end = written.slice(-name.length);
+  return sameName(end, name) ? end : partsOfName(written).join(".").slice(-name.length);
+}
+
+/** Returns all columns that a name can mean. A column whose own name has a dot or a backtick wins over a qualifier or a quote. */
 export function matchingColumns<Column extends FrameColumn>(columns: readonly Column[], name: string): Column[] {
-  const plain = columns.filter((column) => !column.isHidden && sameName(column.name, name));
-  if (plain.length > 0 || !name.includes(".")) return plain;
-  return columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.${column.name}`, name)));
+  const named = (own: string) => columns.filter((column) => !column.isHidden && sameName(column.name, own));
+  const plain = named(name);
+  if (plain.length > 0 || !/[.`]/.test(name)) return plain;
+  const parts = partsOfName(name);
+  const path = parts.join(".");
+  if (parts.length === 1) return named(path);
+  return columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.${column.name}`, path)));
 }
 
 /** @throws SQL_ANALYSIS unless the name means exactly one column */
@@ -56,13 +78,23 @@ export interface FieldPath<Column = FrameColumn> {
  * @throws SQL_ANALYSIS unless the name starts with exactly one column
  */
 export function findFieldPath<Column extends FrameColumn>(columns: readonly Column[], name: string): FieldPath<Column> {
-  const parts = name.split(".");
+  const path = fieldPathIfAny(columns, name);
+  if (path === undefined) throw missingColumn(columns, name);
+  return path;
+}
+
+/** Like `findFieldPath`, but returns undefined if the name starts with no column. */
+export function fieldPathIfAny<Column extends FrameColumn>(
+  columns: readonly Column[],
+  name: string,
+): FieldPath<Column> | undefined {
+  const parts = writtenParts(name);
   for (let length = parts.length; length > 0; length--) {
     const start = parts.slice(0, length).join(".");
     if (matchingColumns(columns, start).length > 0)
-      return { column: findColumn(columns, start), fields: parts.slice(length) };
+      return { column: findColumn(columns, start), fields: partsOfName(name).slice(length) };
   }
-  throw missingColumn(columns, name);
+  return undefined;
 }
 
 /** Returns the expression that follows the names of nested fields from a struct. */
@@ -70,7 +102,7 @@ export function fieldNode(struct: Bound, fields: readonly string[]): Bound {
   return fields.reduce((value: Bound, field) => call("field", value, stringLiteral(field)), struct);
 }
 
-function missingColumn(columns: Columns, name: string): VolleyError {
+export function missingColumn(columns: Columns, name: string): VolleyError {
   const names = columns.map(qualifiedName);
   const own = withoutOrigin(name);
   if (own !== name)
@@ -144,14 +176,15 @@ export function columnsNamed(frame: Frame, names: readonly string[]): FrameColum
     const starred = matchingColumns(frame.columns, written).length === 0 ? starColumns(frame, written) : [];
     if (starred.length > 0) return starred;
     const column = findColumn(frame.columns, written);
-    return { ...column, name: written.slice(-column.name.length), isHidden: false };
+    return { ...column, name: spelledAs(written, column), isHidden: false };
   });
 }
 
 /** Returns the columns of `*` or `s.*`, and none for any other name. */
 export function starColumns(frame: Frame, written: string): FrameColumn[] {
   if (written === "*") return visibleColumns(frame);
-  const columns = frame.columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.*`, written)));
+  const path = partsOfName(written).join(".");
+  const columns = frame.columns.filter((column) => qualifiersOf(column).some((each) => sameName(`${each}.*`, path)));
   return columns.map((column) => ({ ...column, isHidden: false }));
 }
 

@@ -15,6 +15,7 @@ import {
   UNKNOWN_TYPE,
   type ValueType,
   withJsonResults,
+  writerSchema,
 } from "volley/schema";
 import { requireDistinct, resolveSchema } from "../analysis/schema.js";
 import type { ColumnBinding } from "../logical/nodes.js";
@@ -122,12 +123,12 @@ export async function rowsTable(
   schema: GivenSchema | undefined,
   definedAt: CallSite,
   action: Action,
-  { isValidated = false } = {},
+  { isValidated = false, infersIntegers = false } = {},
 ): Promise<Table> {
   const { context, analyzer, settings, signal } = action;
   const { data, columns } =
     schema === undefined
-      ? await withInferredColumns(given, definedAt, action)
+      ? await withInferredColumns(given, definedAt, action, infersIntegers)
       : { data: given, columns: await declaredColumns(schema, analyzer) };
   const isArray = !("getNumPartitions" in data);
   if (columns.length === 0) {
@@ -141,7 +142,7 @@ export async function rowsTable(
     columns,
     timeZone: settings.timeZone,
     inferred: schema === undefined && !isArray,
-    schema: schema?.kind === "zod" && !isValidated ? schema.schema : undefined,
+    schema: schema?.kind === "zod" && !isValidated ? writerSchema(source, schema.schema) : undefined,
   };
   const rdd = definedAt.attribute(() =>
     declareFacts(mapBatchesAsync(source, ingestRows.bind(undefined, spec), { name: definedAt.operator }), {
@@ -172,8 +173,9 @@ async function withInferredColumns(
   given: readonly object[] | RDD<object>,
   definedAt: CallSite,
   { site, signal, isDryRun, onEnd }: Action,
+  integers: boolean,
 ): Promise<{ data: readonly object[] | RDD<object>; columns: readonly TableColumn[] }> {
-  if (!("getNumPartitions" in given)) return { data: given, columns: columnsOfSample(given, UNKNOWN_TYPE) };
+  if (!("getNumPartitions" in given)) return { data: given, columns: columnsOfSample(given, UNKNOWN_TYPE, integers) };
   const kept = definedAt.attribute(() => keepableRows(given, definedAt.operator));
   // A DataFrame outlives its first action, and its later ones must not repeat calls that may cost money.
   if (kept.hasCalls) retainRdd(kept.rdd, kept.rdd);
@@ -182,19 +184,18 @@ async function withInferredColumns(
   const sample = await site.attribute(() =>
     keepsSample ? kept.take(SAMPLE_ROWS, signal) : kept.rdd.mapPartitions(uncounted).take(SAMPLE_ROWS, { signal }),
   );
-  return { data: kept.rdd, columns: columnsOfSample(sample, await rowTypeOf(kept.rdd, { site, signal })) };
+  return { data: kept.rdd, columns: columnsOfSample(sample, await rowTypeOf(kept.rdd, { site, signal }), integers) };
 }
 
 /** `stored` is the type that the source of the rows states, as a Parquet file does. */
-function columnsOfSample(sample: readonly object[], stored: ValueType): readonly TableColumn[] {
+function columnsOfSample(sample: readonly object[], stored: ValueType, integers: boolean): readonly TableColumn[] {
   const records = sample
     .map(withJsonResults)
     .filter(isRecord)
     .map((row) => (stored.kind === "struct" ? withoutJsonValues(row, stored) : row));
-  const columns = inferredColumns(
-    new TypeInference({ subject: "createDataFrame", roundsTemporal: true }).addAll(records).type(),
-    stored,
-  );
+  const seen = new TypeInference({ subject: "createDataFrame", roundsTemporal: true, integers }).addAll(records).type();
+  const widen = (part: ValueType): ValueType => (part.kind === "int32" ? { ...part, kind: "safeint" } : part);
+  const columns = inferredColumns(integers ? combineTypes(seen, seen, widen) : seen, stored);
   requireDistinct(columns.map(({ name }) => name));
   return columns;
 }

@@ -4,6 +4,7 @@ import { VolleyError } from "volley";
 import type { InputFile } from "volley/extend";
 import {
   type CsvDescription,
+  hasFieldCount,
   type NullValue,
   normalName,
   nullTexts,
@@ -31,6 +32,17 @@ export async function columnsOfFile(
 ): Promise<readonly TableColumn[]> {
   const { stored } = staging.spec;
   const { file } = staging.file.part;
+  // Without a header, the first line may be one of the bad records that are to be skipped.
+  const isByPosition = layout.header ? layout.enforceSchema : !layout.isInferred && layout.badRecords === undefined;
+  if (
+    isByPosition &&
+    header?.hasStrayQuote === false &&
+    header.fields.length > stored.length &&
+    !hasFieldCount(header, stored.length)
+  ) {
+    const message = `the schema has ${stored.length} columns, but line ${header.line} of ${file.path} has ${header.fields.length} fields. A schema that goes by position needs a column for each field. Declare them all, and select those that you need`;
+    throw new VolleyError("FILE_DAMAGED", message, { details: { path: file.path } });
+  }
   if (header === undefined || !layout.header) return stored;
   if (header.hasStrayQuote) {
     const message = `the header of ${file.path} has a quote that is not closed at the end of its field. Check the options sep, quote and escape`;

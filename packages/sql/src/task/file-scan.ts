@@ -46,8 +46,8 @@ interface ParquetLayout {
 
 interface TextSettings {
   readonly isInferred: boolean;
-  /** Undefined if a bad record fails the scan. */
-  readonly badRecords: Exclude<BadRecordsOption, "fail"> | undefined;
+  /** Undefined if a bad record fails the scan. Spark's "dropMalformed" skips them, but fails for a value that Spark would round. */
+  readonly badRecords: Exclude<BadRecordsOption, "fail"> | "dropMalformed" | undefined;
   /** Set for the files of a stream's batch, which may grow while they are read. */
   readonly stream?: { readonly hasBadRecordSink: boolean };
 }

@@ -30,11 +30,11 @@ function widerTypes(type: SqlType): SqlType[] {
 
 /** Returns the column's type, with each scalar widened until it holds all of its values in `table`. */
 export async function fittingType(
-  { type, text, asText, hasFormat, isInferred }: TextCheck,
+  { type, text, asText, format, isInferred }: TextCheck,
   table: string,
   connection: KernelConnection,
 ): Promise<SqlType> {
-  if (hasFormat) return TEXT;
+  if (format !== undefined) return TEXT;
   const candidates: { path: string; scalar: SqlType; misfit: string }[] = [];
   withScalars(type, (own, path) => {
     for (const scalar of own.id === "BLOB" ? [] : [own, ...widerTypes(own)]) {

@@ -108,6 +108,14 @@ export async function appendVectors(
   return `SELECT ${selectList(items)} FROM ${table}`;
 }
 
+/** Returns the object that has the values of an array under these names. */
+export function namedRow(names: readonly string[], values: object): object {
+  if (Array.isArray(values) && values.length === names.length)
+    return Object.fromEntries(names.map((name, index) => [name, values[index]]));
+  const problem = `with a list of names, each row must be an array of ${names.length} values`;
+  throw new VolleyError("INVALID_DATA", `createDataFrame: ${problem}, not ${showValue(values)}`);
+}
+
 function rowConverter({ columns, inferred, schema, arePlain }: IngestSpec): AddRow {
   const fields = columns.map((column) => ({
     name: column.name,

@@ -10,6 +10,7 @@ import { CsvScanner } from "./csv-scanner.js";
 import type { Reader, Staging, TextLayout } from "./file-scan.js";
 import { readChunks, writeChunks } from "./pieces.js";
 import { quotedScalarProblem } from "./quoted-scalars.js";
+import { malformedTest } from "./text-conversions.js";
 import { linesOf, readLinesInRange, wholeLines } from "./text-file.js";
 import { parseLine } from "./unknown-fields.js";
 
@@ -39,6 +40,7 @@ export async function skipBadRecords(
 ): Promise<Reader> {
   const { file, spec, connection, scratchPath } = staging;
   const { localPath: original, part } = file;
+  const { badRecords: option = "skip" } = layout;
   const hasSink = layout.stream?.hasBadRecordSink === true;
   const records = () =>
     layout.format === "csv" && file.quoting !== undefined
@@ -74,7 +76,10 @@ export async function skipBadRecords(
     const nullChecks = spec.stored
       .filter(({ notNull }) => notNull)
       .map(({ name }) => ({ name, test: `${conversions?.get(name) ?? quoteName(name)} IS NULL` }));
-    const all = [...checks, ...nullChecks];
+    // A record that stays with a value that Spark would round fails the scan.
+    const ofValues =
+      option === "dropMalformed" ? checks.map((check) => ({ ...check, test: malformedTest(check) })) : checks;
+    const all = [...ofValues, ...nullChecks];
     const failed = `CASE ${all.map(({ test }, index) => `WHEN ${test} THEN ${index}`).join(" ")} END`;
     const table = `read_${layout.format}(${fileList([file.localPath])}, ${NO_HIVE_PARTITIONING}${options})`;
     const query = `FROM (SELECT row_number() OVER (), ${failed} AS failed FROM ${table}) WHERE failed IS NOT NULL`;
@@ -85,7 +90,7 @@ export async function skipBadRecords(
       rowToProblem.set(Number(row), problems[Number(index)] ?? "");
   }
 
-  const badRecords = hasSink ? badRecordsOfSink(staging) : new BadRecords(layout.badRecords ?? "skip");
+  const badRecords = hasSink ? badRecordsOfSink(staging) : new BadRecords(option === "dropMalformed" ? "skip" : option);
   const isReported = staging.reportedParts?.has(part) === true;
   staging.reportedParts?.add(part);
   let hasGoodRecord = false;

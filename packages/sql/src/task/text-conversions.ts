@@ -4,7 +4,7 @@ import { type CsvFindings, type NumberFormat, numberPatterns } from "volley/form
 import { quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, withText } from "../types/changed-values.js";
 import { decodedBytes } from "../types/declared-text.js";
-import { canBeMisread, exactValue, isMisread, isMisreadInFormat } from "../types/misread-text.js";
+import { canBeMisread, exactValue, fitsIfRounded, isMisread, isMisreadInFormat } from "../types/misread-text.js";
 import { type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { Conversions } from "./stored-types.js";
 
@@ -30,7 +30,7 @@ export interface TextCheck {
   /** The SQL of the column before its conversion, whose type is `asText`. */
   readonly text: string;
   readonly asText: SqlType;
-  readonly hasFormat: boolean;
+  readonly format: string | undefined;
   readonly isInferred: boolean;
   /** The condition over the reader's columns under which the scan fails. */
   readonly test: string;
@@ -98,7 +98,7 @@ function conversionOf(
   const text = typeof own === "object" ? plainNumber(field, own) : `CAST(${field} AS ${asText.sql})`;
   const test = anyScalar(text, asText, type, (value, _, scalar) => wouldChange(value, scalar, format, isInferred));
   const hasFormat = format !== undefined;
-  const check = test === undefined ? undefined : { name, type, text, asText, hasFormat, isInferred, test };
+  const check = test === undefined ? undefined : { name, type, text, asText, format, isInferred, test };
   const prefix = quoteString(misreadPrefix(name));
   // The usual column is a scalar without a format. Its SQL casts once, instead of testing and then casting.
   if (!hasFormat && canBeMisread(type)) {
@@ -124,6 +124,13 @@ function withoutNulls(field: string, nulls: readonly string[], { id }: SqlType):
 function wouldChange(value: string, type: SqlType, format: string | undefined, isInferred: boolean) {
   if (type.id === "BLOB") return `${value} IS NOT NULL AND try(from_base64(${value})) IS NULL`;
   return format === undefined ? isMisread(value, type, isInferred) : isMisreadInFormat(value, type, format);
+}
+
+/** Returns the part of a check's condition under which Spark finds a value malformed. It rounds the others that fail the check. */
+export function malformedTest({ text, asText, type, format, isInferred }: TextCheck): string {
+  const isMalformed = (value: string, _: SqlType, scalar: SqlType) =>
+    `(${wouldChange(value, scalar, format, isInferred)} AND NOT ${fitsIfRounded(value, scalar, format)})`;
+  return anyScalar(text, asText, type, isMalformed) ?? "FALSE";
 }
 
 /** Returns the SQL of a list of the values of columns that have one type. Each text is evaluated once. */

@@ -130,3 +130,12 @@ function isRoundedDouble(text: string, value: string): string {
   const isRounded = `${digits} <> ${significantDigits(`CAST(${value} AS VARCHAR)`)} AND ${digits} <> ${printed(0)} AND ${isNoTie}`;
   return `CASE WHEN ${text} IS NULL OR ${isShort} THEN FALSE WHEN CAST(${value} AS VARCHAR) = ${text} THEN FALSE ELSE ${isRounded} END`;
 }
+
+/** Whether a text is a decimal or a time that the type holds, if it may lose its last digits or its time of day. */
+export function fitsIfRounded(text: string, type: SqlType, format: string | undefined): string {
+  if (type.id === "DECIMAL")
+    return `(${matches(text, NUMBER_TEXT.source)} AND TRY_CAST(${text} AS ${type.sql}) IS NOT NULL)`;
+  if (!isDateOrTimestamp(type)) return "FALSE";
+  if (format !== undefined) return `(try_strptime(${text}, ${quoteString(format)}) IS NOT NULL)`;
+  return `(${matches(text, ISO_DATE.source)} AND ${parsedTime(text, type)} IS NOT NULL)`;
+}

@@ -34,9 +34,9 @@ import {
   WindowSpec,
 } from "../column.js";
 import { Identifier, requireInertNames } from "../identifier.js";
+import { type ColumnKind, markUsed } from "../lost-conditions.js";
 import { recordCall } from "../recorded-calls.js";
 import type { Row } from "../row-types.js";
-import { type ColumnKind, markUsed } from "../unused-columns.js";
 
 /** Calls a function that returns values of its operands. `adapt` derives the declared type of the result from theirs. */
 export function ofValues<T>(

@@ -256,5 +256,5 @@ function readable(query: string): string {
     // All other entries are conversions that the user has not written.
     return Object.hasOwn(SPARK_FUNCTIONS, name) ? `${name}(${operands.join(", ")})` : value;
   };
-  return replaceCalls(query.slice("SELECT ".length), TYPED, asWritten);
+  return replaceCalls(query.slice("SELECT ".length), TYPED, asWritten).replaceAll("count_star()", "count(1)");
 }

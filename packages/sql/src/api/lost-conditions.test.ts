@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { markBuilt, trackColumns } from "./unused-columns.js";
+import { markBuilt, trackColumns } from "./lost-conditions.js";
 
 const track = (...kinds) => trackColumns("f", "columns", () => kinds.map((kind) => markBuilt({}, kind)));
 

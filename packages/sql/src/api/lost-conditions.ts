@@ -1,9 +1,15 @@
 /**
- * Finds the columns that a callback builds and does not use. A column is an object, so `a && b` is just `b`, and the
- * query would silently lose the condition `a`. JavaScript offers no way to intercept that operator.
+ * A column is an object, so `a && b` is just `b`, and a query would silently lose the condition `a`. JavaScript offers no way to
+ * intercept that operator. These three checks find it:
+ *
+ * - `trackColumns` finds the columns that a callback builds and does not use.
+ * - Outside a callback, `refuseTestedColumn` looks up the call that builds a column in the source of the script.
+ * - `refuseConjunction` looks up the argument of `where` there.
  */
 
 import { VolleyError } from "volley";
+import { CallSite, withCallSite } from "volley/extend";
+import { testedCallAt } from "volley/internal";
 import type { QueryBuilder } from "../execution/query-builder.js";
 import type { Expression } from "../expression/node.js";
 import type { Scope } from "../frame/columns.js";
@@ -30,16 +36,37 @@ export function isBuilt(value: unknown): boolean {
 
 export function markBuilt(column: Built, kind: ColumnKind): void {
   built.add(column);
-  if (unused === undefined) checkOutsideCallbacks();
+  if (unused === undefined) refuseTestedColumn();
   // A lambda need not use its parameters.
   else if (kind !== "parameter") unused.set(column, kind);
 }
 
-let checkOutsideCallbacks = () => {};
+let columnMakers: readonly object[] = [];
 
-/** Sets the check of the columns that are built outside a callback, where one may be meant for a later query. */
-export function checkOtherColumns(check: () => void): void {
-  checkOutsideCallbacks = check;
+/** Sets the objects that have the names of all calls that return a column. Their modules import this one. */
+export function setColumnMakers(makers: readonly object[]): void {
+  columnMakers = makers;
+}
+
+/** @throws INVALID_ARGUMENT if the script tests the result of the running call, or the constant that holds it */
+function refuseTestedColumn(): void {
+  if (columnMakers.length === 0) return;
+  const site = new CallSite("a column");
+  const { name = "", operator, isOfArgument } = testedCallAt(site.place) ?? {};
+  // Another name at the position means that the code was compiled.
+  if (isOfArgument || !columnMakers.some((maker) => name in maker)) return;
+  const advice = operator === "??" ? "For a default, write coalesce(a, b)" : NO_OPERATORS;
+  const message = `${operator} tests the column that ${name} returns, and not its values. ${advice}`;
+  throw withCallSite(new VolleyError("INVALID_ARGUMENT", message), site);
+}
+
+/** @throws INVALID_ARGUMENT if `&&` has made the argument of the running call of `where` */
+export function refuseConjunction(): void {
+  const site = new CallSite("where");
+  const { name, isOfArgument } = testedCallAt(site.place) ?? {};
+  if (!isOfArgument) return;
+  const message = `the condition of ${name} is made with &&, and a && b is only b. Write a.and(b), or call ${name} once for each. For an optional condition, use if`;
+  throw withCallSite(new VolleyError("INVALID_ARGUMENT", message), site);
 }
 
 export function markUsed(column: Built): void {
@@ -72,7 +99,7 @@ export function trackColumns<T>(method: string, result: "condition" | "columns",
   return [value, check];
 }
 
-export const NO_OPERATORS =
+const NO_OPERATORS =
   "JavaScript's &&, ||, ! and ?: do not work on columns: write a.and(b), a.or(b), a.not() and when(a, x).otherwise(y)";
 
 function unusedCondition(method: string): VolleyError {
