@@ -42,6 +42,14 @@ it("durations of different units are refused, unless they are not read", async (
   expect(await session.read.parquet(paths).select("id").collect()).toHaveLength(2);
 });
 
+it("a schema that is shorter than a file without a header is named as the cause", async () => {
+  const rows = vc.csvFile(put("short.csv", "1,2,Ada\n"), {
+    header: false,
+    schema: z.object({ a: z.int(), b: z.int() }),
+  });
+  await expectError("INVALID_DATA", rows.collect(), "The schema has 2 columns, but the first line has 3 fields");
+});
+
 it("a transform of an integer does not run twice", async () => {
   const schema = z.object({ price: z.int().transform((cents) => cents / 100) });
   const prices = vc.csvFile(put("prices.csv", "price\n1200\n"), { schema });

@@ -49,8 +49,12 @@ export const csvReader: FormatReader<CsvReadSettings> = {
       const scanner = new CsvScanner(window, { ...settings, ...description.quoting }, context.badRecords.isComplete);
       const advice = () =>
         layoutAdvice([...csvRecords(head.replace(/[^\r\n]*$/, ""), description.quoting)], description.first?.row ?? 0);
+      const width = description.first?.fields.length ?? 0;
+      const shortSchema = `The schema has ${names.length} columns, but the first line has ${width} fields. Without a header, it needs a column for each.`;
       const hint = (reason: string) =>
-        nullValueHint(reason) + formatHint(reason) + (/^expected \d+ fields/.test(reason) ? `\n${advice()}` : "");
+        nullValueHint(reason) +
+        formatHint(reason) +
+        (/^expected \d+ fields/.test(reason) ? `\n${width > names.length ? shortSchema : advice()}` : "");
       const textOf = () => scanner.recordText();
       window.showProgress(range);
       context.showPosition?.(() => scanner.position);
