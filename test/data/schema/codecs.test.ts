@@ -63,7 +63,7 @@ it("a codec that no reader of the rows has run decodes", async () => {
 });
 
 it.each([false, true])("the sinks of a stream save what its source has read (badRecordSink: %s)", async (setsAside) => {
-  const schema = z.object({ id: z.int(), v: euros, at: isoDate });
+  const schema = z.object({ id: z.number(), v: euros, at: isoDate });
   const input = put(`stream-${setsAside}/rows.jsonl`, `${JSON.stringify({ id: 1, v: 1200, at: AT })}\n`);
   for (const [sinkAt, method] of [
     [(path) => fileSink(path, { format: "parquet", schema }), "parquetFile"],
@@ -80,4 +80,24 @@ it.each([false, true])("the sinks of a stream save what its source has read (bad
     await query.awaitTermination();
     expect(await vc[method](path).collect()).toEqual([{ id: 1, v: 12, at: AT }]);
   }
+});
+
+it("a batch without input, which emits a closed window, does not decode either", async () => {
+  const schema = z.object({ v: euros, at: isoDate });
+  const lines = [AT, new Date("2026-03-05")].map((at) => `${JSON.stringify({ v: 120_000, at })}\n`);
+  const input = dirname(put("windows/rows.jsonl", lines.join("")));
+  const path = newPath();
+  const query = await readStream(vc, fileSource(input, { format: "json", schema }))
+    .withWatermark((row) => row.at, "1 hour")
+    .groupByKey(() => "all")
+    .window("1 day")
+    .reduce((a) => a)
+    .map(({ value }) => value)
+    .writeStream({
+      sink: fileSink(path, { format: "parquet", schema }),
+      checkpointLocation: newPath(),
+      trigger: { availableNow: true },
+    });
+  await query.awaitTermination();
+  expect(await vc.parquetFile(path).collect()).toEqual([{ v: 1200, at: AT }]);
 });

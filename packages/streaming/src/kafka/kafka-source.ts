@@ -8,7 +8,7 @@ import {
 } from "volley";
 import { checkOptions, createSourceAsync, postEvent } from "volley/extend";
 import type { Warn } from "volley/internal";
-import { declareReaderSchemas } from "volley/schema";
+import type { ZodSchema } from "volley/schema";
 import { requireCount, requireOneOf, requireText } from "../core/arguments.js";
 import { type Offset, sameOffset } from "../core/log-records.js";
 import { type Decoded, type FieldFormat, type KafkaFormat, parseFormat } from "../records/formats.js";
@@ -107,6 +107,7 @@ export function kafkaSource<
 class KafkaSource extends BuiltInSource<unknown> {
   readonly kind = "kafkaSource";
   override readonly locations: readonly string[];
+  override readonly schemas: readonly (ZodSchema | undefined)[];
   override readonly hasOrderedPartitions = true;
   override readonly startsOver: boolean;
   override readonly badRecords: BadRecordsOption | undefined;
@@ -142,6 +143,7 @@ class KafkaSource extends BuiltInSource<unknown> {
     this.locations = parseList(subscribe, "kafkaSource: subscribe");
     this.startsOver = ![undefined, "latest", "committed"].includes(startingOffsets as string);
     this.badRecords = (key ?? value) && badRecords;
+    this.schemas = [key?.schema, value?.schema];
     this.#settings = {
       cluster,
       topics: this.locations,
@@ -257,8 +259,7 @@ class KafkaReader implements SourceReader<unknown> {
     const connection = { cluster, client: this.#slotClient, hints: this.#client.hints };
     const settings = { ...connection, key, value, topicIds: (end as Position).topicIds, losses: this.#taskLosses };
     const read = readRange.bind(undefined, settings);
-    const chunks = createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" });
-    return declareReaderSchemas(chunks, key?.schema, value?.schema).flatMap(rowsOfChunk);
+    return createSourceAsync(context, rangesOf(start, end), read, { name: "kafkaSource" }).flatMap(rowsOfChunk);
   }
 
   async awaitRecovery(failure: Error, outageMs: number): Promise<void> {

@@ -11,6 +11,7 @@ import {
 } from "volley";
 import { type CallSite, declareFacts, withCallSite } from "volley/extend";
 import { copyRow, listingsOfRdd, mergeCachedPartitions, type Warn, withoutSecrets } from "volley/internal";
+import { declareReaderSchemas } from "volley/schema";
 import type { FrameReader } from "volley/sql";
 import type { Checkpoint } from "../checkpoint/checkpoint.js";
 import { describePart, liveIds } from "../checkpoint/match-parts.js";
@@ -256,7 +257,8 @@ export class BatchRunner {
     const batch = { timeMs: plan.clockMs, randomKey, isInPieces };
     switch (node.kind) {
       case "source":
-        return this.#readSource(node, running);
+        // A batch without input may still emit earlier rows from its state.
+        return declareReaderSchemas(await this.#readSource(node, running), ...node.source.schemas);
       case "stateless":
         return node.apply(parents as [RDD<unknown>], batch);
       case "watermark": {

@@ -10,6 +10,7 @@ import {
   readDeltaBatch,
   readDeltaBatchOrBad,
 } from "volley/formats";
+import type { ZodSchema } from "volley/schema";
 import { requireCount, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { BuiltInSource, locationOf, type ReaderContext, type SourceReader } from "./source.js";
@@ -87,6 +88,7 @@ class DeltaSource extends BuiltInSource<unknown> {
   readonly kind = METHOD;
   override readonly startsOver = true;
   override readonly locations: readonly string[];
+  override readonly schemas: readonly (ZodSchema | undefined)[];
   readonly #path: string;
   readonly #options: DeltaSourceOptions<unknown>;
   readonly #site: CallSite;
@@ -96,6 +98,7 @@ class DeltaSource extends BuiltInSource<unknown> {
     this.locations = [locationOf(path)];
     this.#path = path;
     this.#options = options;
+    this.schemas = [options.schema as ZodSchema | undefined];
     this.#site = site;
   }
 

@@ -9,6 +9,7 @@ import type {
 } from "volley";
 import { NO_FINDINGS, readRecordFiles } from "volley/formats";
 import { isCloudUrl } from "volley/internal";
+import type { ZodSchema } from "volley/schema";
 import { checkFileOptions, requireCount, requireOneOf, requirePath } from "../core/arguments.js";
 import type { Offset } from "../core/log-records.js";
 import { type FileSettings, listDirectory } from "./file-listing.js";
@@ -105,6 +106,7 @@ class FileSource extends BuiltInSource<unknown> {
   readonly kind = "fileSource";
   override readonly startsOver = true;
   override readonly locations: readonly string[];
+  override readonly schemas: readonly (ZodSchema | undefined)[];
   readonly hasPlainFiles: boolean;
   readonly #settings: FileSettings;
 
@@ -117,6 +119,7 @@ class FileSource extends BuiltInSource<unknown> {
     const location = locationOf(settings.path);
     this.locations = [...new Set([location, location.replace(/(?<=[^/\\*])\*$/, "")])];
     this.#settings = settings;
+    this.schemas = [schema as ZodSchema | undefined];
   }
 
   override async initialOffset(context: VolleyContext): Promise<Offset> {

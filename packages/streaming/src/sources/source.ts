@@ -4,6 +4,7 @@ import type { BadRecordsOption, RDD, VolleyContext } from "volley";
 import type { RddLike, StorageDirectory } from "volley/extend";
 import type { CheckedRecords } from "volley/formats";
 import type { Warn } from "volley/internal";
+import type { ZodSchema } from "volley/schema";
 import type { Offset } from "../core/log-records.js";
 import { markRowPieces } from "./pieces.js";
 
@@ -124,6 +125,8 @@ export abstract class BuiltInSource<T> {
   readonly startsOver: boolean = false;
   /** @internal Defined if the source returns its bad records among its rows. */
   readonly badRecords: BadRecordsOption | undefined = undefined;
+  /** @internal The zod schemas that the rows have passed. */
+  readonly schemas: readonly (ZodSchema | undefined)[] = [];
   /** Only carries the type of the rows. It has no value. */
   declare readonly rowType?: T;
 
