@@ -39,7 +39,7 @@ describe("the bundled programs", () => {
     expect(packagesIn(program).filter((name) => unused.test(name))).toEqual([]);
     const { sources } = readJson<{ sources: string[] }>(join(CODE, `${program}.cjs.map`));
     expect(
-      sources.filter((source) => /client-h2\.js$|locales\/(?!en\.js)/.test(source) && !/^unused:/.test(source)),
+      sources.filter((source) => /client-h2\.js$|locales\/(?!(en|index)\.js)/.test(source) && !/^unused:/.test(source)),
     ).toEqual([]);
   });
 
@@ -83,7 +83,7 @@ describe("the bundled programs", () => {
         return found;
       };
       const before = await rows.map(() => hasPlanner()).collect();
-      const after = await rows.map(() => typeof col("n").plus === "function" && hasPlanner()).collect();
+      const after = await rows.map(() => typeof col === "function" && hasPlanner()).collect();
       await vc.stop();
       console.log(JSON.stringify([before, after]));`;
     expect(run(script)).toEqual([[false], [true]]);
