@@ -25,6 +25,8 @@ it.each([
   ["let x; x = x ? x && b && c : b;\ndf.where(x)", ["2:4"]],
   ["let x = a; x = x && x.and(b); df.where(x)", []],
   ["let x = a; x = x && b; (x) => df.where(x)", []],
+  ["df.where(x && x.and(b)); df.where(min && a.gt(min))", []],
+  ["df.where(x && y && x.and(b))", ["1:4"]],
   ["const x = a && b; df.where(x)", []],
   ["df.where((a && b) || c); df.select(a && b)", []],
 ])("finds the filters of %j whose argument is made with &&", (text, expected) => {

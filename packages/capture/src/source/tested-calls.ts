@@ -110,9 +110,16 @@ function filtersOfConjunctions(tree: SyntaxTree): MemberExpression[] {
   return nodes.flatMap((node) => {
     if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression" || !node.arguments[0]) return [];
     const argument = unwrapped(node.arguments[0]);
-    const isJoined = uses.has(argument) || operandsOf(argument).length > 1;
+    const isJoined = uses.has(argument) || losesOperand(argument);
     return isJoined && ["where", "filter"].includes(nameOf(node.callee)) ? node.callee : [];
   });
+}
+
+/** In `min && col("a").gt(min)`, the variable only guards the operand that uses it. */
+function losesOperand(argument: AnyNode): boolean {
+  const earlier = operandsOf(argument);
+  const names = new Set([...nodesOf(earlier.pop() as AnyNode)].map((node) => node.type === "Identifier" && node.name));
+  return earlier.some((operand) => operand.type !== "Identifier" || !names.has(operand.name));
 }
 
 function losesTarget({ left, operator, right }: AnyNode & { type: "AssignmentExpression" }): boolean {
