@@ -11,6 +11,7 @@ export { parseFunctionSource } from "@volley/engine/analysis/parse-function.js";
 export { childrenOf, isFunctionNode } from "@volley/engine/analysis/syntax.js";
 export { driverOnlyNames } from "@volley/engine/closure/driver-only.js";
 export { adviseMinPartitions, areRepeatableFiles } from "@volley/engine/compiler/operator-facts.js";
+export { schemasOfReaders, setSchemasOfReaders } from "@volley/engine/compiler/reader-schemas.js";
 export { BoundedMap } from "@volley/engine/lib/bounded-map.js";
 export { systemPath } from "@volley/engine/lib/files/file-names.js";
 export { isCloudUrl } from "@volley/engine/lib/files/locations.js";

@@ -1,7 +1,7 @@
 /** Knows which schemas the readers of some rows have run, so that a writer does not decode a `z.codec` a second time. */
 
 import type { RDD } from "volley";
-import { lineageOf, nodeOf } from "volley/internal";
+import { nodeOf, schemasOfReaders, setSchemasOfReaders } from "volley/internal";
 import { isZodSchema, type ZodSchema } from "./from-zod.js";
 import { CHILD_KEYS, childrenOf, schemasIn } from "./schema-parts.js";
 
@@ -11,17 +11,15 @@ interface Derivable {
   meta(data: object): ZodSchema;
 }
 
-const sourceToSchemas = new WeakMap<object, ZodSchema[]>();
-
 /** Records that the rows of a source are the output of these schemas. */
 export function declareReaderSchemas<T>(source: RDD<T>, ...schemas: (ZodSchema | undefined)[]): RDD<T> {
-  sourceToSchemas.set(nodeOf(source), schemas.filter(isZodSchema));
+  setSchemasOfReaders(nodeOf(source), schemas.filter(isZodSchema));
   return source;
 }
 
 /** Returns the schemas of all readers that the rows are computed from. */
 export function readerSchemasOf(rows: RDD<unknown>): ZodSchema[] {
-  return [...new Set(lineageOf(nodeOf(rows)).flatMap((source) => sourceToSchemas.get(source) ?? []))];
+  return schemasOfReaders(nodeOf(rows)) as ZodSchema[];
 }
 
 /**

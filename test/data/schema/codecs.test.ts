@@ -47,6 +47,15 @@ it("every writer of an RDD does so, also after other steps and a table", async (
   expect((await vc.deltaTable(table, { schema }).toArrow({ schema })).get(0).v).toBe(0.13);
 });
 
+it("it does so after durable and after a checkpoint, which cut the lineage", async () => {
+  const schema = z.object({ v: euros });
+  const cut = read(schema, 1200).map((row) => row);
+  cut.localCheckpoint();
+  await cut.count();
+  for (const rows of [cut, await read(schema, 1200).durable(newPath())])
+    expect((await rows.toArrow({ schema })).get(0).v).toBe(12);
+});
+
 it("the checks and the stored type of the output still apply", async () => {
   const schema = z.object({ v: euros.refine((amount) => amount > 0, "not positive").meta({ stored: "float32" }) });
   const rows = read(schema, 1200);

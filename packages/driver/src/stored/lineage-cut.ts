@@ -1,6 +1,7 @@
 /** Drops the references from a checkpointed RDD to its ancestors, so that they and their shuffles can be garbage-collected. */
 
 import { inheritedFactsOf } from "@volley/engine/compiler/inherited-facts.js";
+import { schemasOfReaders, setSchemasOfReaders } from "@volley/engine/compiler/reader-schemas.js";
 import { assert } from "@volley/engine/lib/assert.js";
 import { listingsOf, setListings } from "@volley/engine/lineage/input-listings.js";
 import type { RddNode } from "@volley/engine/lineage/node.js";
@@ -39,6 +40,7 @@ export function moveStagesOffLineage(
 export function replaceInputs(node: RddNode, settings: RddSettings): void {
   // What the node has from its ancestors must be recorded while it has them.
   setListings(node, listingsOf(node));
+  setSchemasOfReaders(node, schemasOfReaders(node));
   inheritedFactsOf(node);
   // The one exception to lineage being immutable. The context gives each node an array of its own.
   (node.inputs as RddNode[]).splice(0, node.inputs.length, checkpointOf(settings));
