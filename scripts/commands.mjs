@@ -36,6 +36,7 @@ export const COMMANDS = {
     compare: command("all RDD workloads next to the other engines", "run bench/rdd/compare.ts"),
     scripts: command("whole scripts next to loops, piscina, DuckDB and Spark", "run bench/scripts/run.ts"),
     files: command("whole scripts over large files, next to loops, piscina and DuckDB", "run bench/files/run.ts"),
+    geojson: command("the features of a large GeoJSON file, next to stream-json", "run bench/files/geojson.ts"),
     loop: withParts({
       programs: command("ordinary programs next to plain loops and a pool of threads", "run bench/loop/compare.ts"),
       "slow-rows": command(

@@ -1,6 +1,6 @@
 /**
  * `npm run bench peers` installs the engines that Volley is compared with into `bench/.peers/` (ignored by git). Apache
- * Spark comes from the PySpark package on PyPI, whose jars include a Scala compiler. DuckDB, Polars and piscina come from npm.
+ * Spark comes from the PySpark package on PyPI, whose jars include a Scala compiler. DuckDB, Polars, piscina and stream-json come from npm.
  * Requires Python 3 with venv, and Java 25 or later. Engines that are already installed are skipped.
  */
 import { execFileSync } from "node:child_process";
@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 const PYSPARK = "pyspark==4.3.0";
 const JAVA_MIN = 25;
 /** They need no install scripts, because DuckDB ships its binaries in separate packages. */
-const NODE_PACKAGES = ["@duckdb/node-api@2.0.1-r.2", "nodejs-polars@0.26.2", "piscina@5.4.0"];
+const NODE_PACKAGES = ["@duckdb/node-api@2.0.1-r.2", "nodejs-polars@0.26.2", "piscina@5.4.0", "stream-json@3.9.1"];
 
 const HERE = dirname(fileURLToPath(import.meta.url));
 export const PEERS = join(HERE, "../.peers");
@@ -91,7 +91,11 @@ export function nodePeerCommand(peer, { workload, runs, scale, files }) {
 }
 
 function setupNodePeers() {
-  if (["@duckdb", "nodejs-polars", "piscina"].every((name) => existsSync(join(NODE_PEERS, "node_modules", name))))
+  if (
+    ["@duckdb", "nodejs-polars", "piscina", "stream-json"].every((name) =>
+      existsSync(join(NODE_PEERS, "node_modules", name)),
+    )
+  )
     return;
   mkdirSync(NODE_PEERS, { recursive: true });
   writeFileSync(join(NODE_PEERS, "package.json"), '{ "private": true }\n');

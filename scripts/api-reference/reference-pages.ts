@@ -34,13 +34,15 @@ function formatsPage(core: ReferenceTables): string {
     "## `csvFile`",
     core.options("ReadCsvOptions", "ReadRecordsOptions"),
     "## `jsonFile`",
-    core.options("ReadTextRecordsOptions", "ReadRecordsOptions"),
+    core.options("ReadJsonOptions", "ReadRecordsOptions"),
     "## `parquetFile` and `arrowFile`",
     core.options("ReadColumnsOptions", "ReadRecordsOptions"),
     "## All writers",
     core.options("SaveRecordsOptions"),
     "## `saveAsCsvFile`",
     core.options("SaveCsvOptions", "SaveRecordsOptions"),
+    "## `saveAsJsonFile`",
+    core.options("SaveJsonOptions", "SaveRecordsOptions"),
   ]);
 }
 
@@ -103,6 +105,7 @@ function sqlPage(sql: ReferenceTables): string {
     sql.methods("DataFrameWriter", "df.write"),
     sql.members("Option of `csv`, `json` and `parquet`", ["WriteOptions"]),
     sql.members("Option of `csv`", ["WriteCsvOptions"], ["WriteOptions"]),
+    sql.members("Option of `json`", ["WriteJsonOptions"], ["WriteOptions"]),
     sql.members("Option of `insertInto`", ["InsertIntoOptions"]),
   ]);
 }

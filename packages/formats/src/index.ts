@@ -112,7 +112,6 @@ export { vacuumDelta } from "./delta/vacuum.js";
 export { checkedIcebergOptions } from "./iceberg/options.js";
 /** @internal */
 export { readIcebergSnapshot } from "./iceberg/snapshot.js";
-/** @internal */
 export { arrayLines, MULTI_LINE_ADVICE } from "./json/array-lines.js";
 /** @internal */
 export { describeJson, type JsonShape } from "./json/describe-json.js";
@@ -120,6 +119,8 @@ export { describeJson, type JsonShape } from "./json/describe-json.js";
 export { withExactNumbers } from "./json/exact-numbers.js";
 /** @internal */
 export { type DeclaredField, FieldSearch } from "./json/field-search.js";
+/** @internal */
+export { arrayWriter } from "./json/json-writer.js";
 /** @internal */
 export { legacyCalendarError, legacyCalendarLimit } from "./parquet/calendar-limit.js";
 /** @internal */

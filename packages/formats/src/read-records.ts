@@ -9,6 +9,7 @@ import {
   type ReadCsvOptions,
   type ReadDeltaOptions,
   type ReadIcebergOptions,
+  type ReadJsonOptions,
   type VolleyContext,
   VolleyError,
 } from "volley";
@@ -83,6 +84,7 @@ import { storedTypeOf } from "./table/table-types.js";
 
 /** The options of any reader, which `checkFormatOptions` has accepted. */
 type ReadOptions = ReadCsvOptions<unknown> &
+  ReadJsonOptions<unknown> &
   ReadColumnsOptions<unknown> & {
     /** The result of `sampleRecordFiles`, if the files are only some of the read. */
     readonly findings?: CsvFindings | undefined;
@@ -405,7 +407,7 @@ function isRepeatable({ badRecords, schema }: ReadSettings): boolean {
 }
 
 function readSettings(context: VolleyContext, format: FileFormat, method: string, options: ReadOptions): ReadSettings {
-  const { header = true, multiLine = true, badRecords = "fail" } = options;
+  const { header = true, multiLine = true, badRecords = "fail", rowsAt } = options;
   const schema = options.schema as ZodSchema | undefined;
   const { type, isZoned } = declaredType(format, method, options);
   warnOfRepeatedTransforms(schema, "reader", method);
@@ -424,7 +426,8 @@ function readSettings(context: VolleyContext, format: FileFormat, method: string
     compilesSchema: isOptimized(context, "zodCompiler"),
     badRecords,
     pathColumn: options.pathColumn,
-    isMultiLineJson: format === "json" && options.multiLine === true,
+    isMultiLineJson: format === "json" && (options.multiLine === true || rowsAt !== undefined),
+    ...(rowsAt !== undefined && { rowsAt: [rowsAt].flat() }),
     ...(format === "json" && options.multiLine === false && { isJsonLines: true }),
     csv:
       format === "csv"

@@ -416,6 +416,7 @@ export {
   type InsertIntoOptions,
   type WriteCsvOptions,
   type WriteDeltaOptions,
+  type WriteJsonOptions,
   type WriteOptions,
   type WriteParquetOptions,
 } from "./api/writer.js";

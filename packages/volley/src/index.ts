@@ -40,11 +40,13 @@ export type {
   ReadCsvOptions,
   ReadDeltaOptions,
   ReadIcebergOptions,
+  ReadJsonOptions,
   ReadRecordsOptions,
   ReadTextRecordsOptions,
   RowSchema,
   SaveCsvOptions,
   SaveDeltaOptions,
+  SaveJsonOptions,
   SaveParquetOptions,
   SaveRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";

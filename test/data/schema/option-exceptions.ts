@@ -50,7 +50,7 @@ export const OPTION_EXCEPTIONS: readonly OptionException[] = [
   { direction: "save", options: ["schema"], notIn: ["DataFrames"], why: "A DataFrame already has column types." },
   {
     direction: "save",
-    options: ["mode", "replaceWhere", "overwriteSchema", "idempotencyKey", "singleFile", "signal"],
+    options: ["mode", "replaceWhere", "overwriteSchema", "idempotencyKey", "singleFile", "array", "signal"],
     notIn: ["streams"],
     why: "A sink adds each batch to its target, until the query stops.",
   },

@@ -122,6 +122,7 @@ const READ_CASES: Readonly<Record<Format | "iceberg", readonly ReadCase[]>> = {
     { options: { encoding: "utf-16le" }, text: Buffer.from('{"city":"Zürich"}', "utf16le"), rows: ZURICH },
     { options: IN_BERLIN, text: '{"due":"2026-01-05 10:30"}', rows: DUE },
     { options: { multiLine: true }, text: '[\n  {\n    "city": "Zürich"\n  }\n]\n', rows: ZURICH },
+    { options: { rowsAt: ["a", "b"] }, text: '{"b":1,"a":{"b":[{"city":"Zürich"}]}}', rows: ZURICH },
   ],
   parquet: [...READ_COLUMNS, ...READ_FILES, { options: { mergeSchema: true } }],
   arrow: [...READ_COLUMNS, ...READ_FILES],
@@ -214,7 +215,7 @@ const SAVE_CASES: Readonly<Record<Format, readonly SaveCase[]>> = {
     { options: { nullValue: "Oslo" }, shows: /\n"Oslo",a;b\nRome,Oslo\n$/ },
     { options: { forSpreadsheet: true }, shows: /\n\ufeffcity,note\nOslo/ },
   ],
-  json: SAVE_WHOLE,
+  json: [...SAVE_WHOLE, { options: { array: true, singleFile: true }, shows: /^one file/ }],
   arrow: SAVE_WHOLE,
   parquet: [
     ...SAVE_FILES,

@@ -50,7 +50,7 @@ export interface ReadRecordsOptions<T> {
   readonly includeHidden?: boolean | undefined;
 }
 
-/** The options of `jsonFile`, which `csvFile` also has. */
+/** The options that `jsonFile` and `csvFile` share. */
 export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
   /** An encoding of `textFile`. The default is UTF-8, or what a byte order mark says. Of others, only single-byte ones are split. */
   readonly encoding?: string | undefined;
@@ -58,6 +58,12 @@ export interface ReadTextRecordsOptions<T> extends ReadRecordsOptions<T> {
   readonly timeZone?: string | undefined;
   /** Whether a value may span lines, and the elements of an array are rows. By default, the start of each file decides. */
   readonly multiLine?: boolean | undefined;
+}
+
+/** The options of `jsonFile`. */
+export interface ReadJsonOptions<T> extends ReadTextRecordsOptions<T> {
+  /** The key of the array whose elements are the rows, such as "features", or the keys that lead to it. One task reads each file. */
+  readonly rowsAt?: string | readonly string[] | undefined;
 }
 
 /** What the readers of CSV otherwise find out from the files. */
@@ -133,7 +139,7 @@ export interface ReadIcebergOptions<T>
   extends Omit<ReadColumnsOptions<T>, "pathColumn" | "includeHidden">,
     IcebergOptions {}
 
-/** The options of `saveAsJsonFile` and `saveAsArrowFile`, which the other writers also have. */
+/** The options of `saveAsArrowFile`, which the other writers also have. */
 export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {
   /** Validates the rows, and determines the columns and their types. Without it, the first rows determine them. */
   readonly schema?: RowSchema | undefined;
@@ -146,6 +152,12 @@ export interface SaveRecordsOptions<Compression = "gzip"> extends SaveOptions {
    * order, and one task writes them. It cannot be combined with `partitionBy` or with the modes that keep existing rows.
    */
   readonly singleFile?: boolean | undefined;
+}
+
+/** The options of `saveAsJsonFile`. */
+export interface SaveJsonOptions extends SaveRecordsOptions {
+  /** Saves one JSON array instead of JSON Lines. It needs `singleFile`. */
+  readonly array?: boolean | undefined;
 }
 
 /** The options of `saveAsParquetFile`. */

@@ -6,6 +6,7 @@ import type {
   FileFormat,
   SaveCsvOptions,
   SaveDeltaOptions,
+  SaveJsonOptions,
   SaveParquetOptions,
   SaveRecordsOptions,
 } from "./file-formats.js";
@@ -42,7 +43,7 @@ export abstract class SavingRecords extends RddBase {
    * @throws INVALID_DATA if a row does not fit the schema or has a value such as a function; nothing is left
    * @see Spark's DataFrameWriter.json
    */
-  async saveAsJsonFile(path: string | URL, options: SaveRecordsOptions = {}): Promise<SaveResult> {
+  async saveAsJsonFile(path: string | URL, options: SaveJsonOptions = {}): Promise<SaveResult> {
     return save(this, "saveAsJsonFile", "json", path, options);
   }
 

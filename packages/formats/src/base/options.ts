@@ -10,9 +10,10 @@ import {
   type ReadCsvOptions,
   type ReadDeltaOptions,
   type ReadIcebergOptions,
-  type ReadTextRecordsOptions,
+  type ReadJsonOptions,
   type SaveCsvOptions,
   type SaveDeltaOptions,
+  type SaveJsonOptions,
   type SaveParquetOptions,
   type SaveRecordsOptions,
   VolleyError,
@@ -40,6 +41,8 @@ function areNames(value: unknown): value is string[] {
     Array.isArray(value) && value.every((name) => typeof name === "string") && new Set(value).size === value.length
   );
 }
+
+const areKeys = (keys: readonly unknown[]) => keys.length > 0 && keys.every((key) => typeof key === "string");
 
 function textOf(maxBytes: number, expected: string): OptionRule {
   return [
@@ -130,9 +133,14 @@ const RULES = {
       dateFormat: STRPTIME,
       timestampFormat: STRPTIME,
     } satisfies Rules<ReadCsvOptions<unknown>>,
-    json: { ...READ, ...FILES, encoding: ENCODING, timeZone: TIME_ZONE, multiLine: FLAG } satisfies Rules<
-      ReadTextRecordsOptions<unknown>
-    >,
+    json: {
+      ...READ,
+      ...FILES,
+      encoding: ENCODING,
+      timeZone: TIME_ZONE,
+      multiLine: FLAG,
+      rowsAt: [(value) => areKeys([value].flat()), "a key, or an array of keys from the outermost on"],
+    } satisfies Rules<ReadJsonOptions<unknown>>,
     parquet: READ_COLUMN_FILES,
     arrow: READ_COLUMN_FILES,
     delta: {
@@ -156,7 +164,7 @@ const RULES = {
   },
   save: {
     csv: { ...SAVE_FILES, ...CSV, forSpreadsheet: FLAG } satisfies Rules<SaveCsvOptions>,
-    json: SAVE_FILES,
+    json: { ...SAVE_FILES, array: FLAG } satisfies Rules<SaveJsonOptions>,
     parquet: {
       ...SAVE_FILES,
       compression: oneOf("snappy", "gzip", "zstd", "none"),

@@ -1,6 +1,7 @@
 /** Turns JSON whose values span lines into JSON Lines. */
 
 import { VolleyError } from "volley";
+import { RowsFinder } from "./rows-finder.js";
 
 const LF = 10;
 const CR = 13;
@@ -15,29 +16,42 @@ const CLOSE_OBJECT = 125;
 
 export const MULTI_LINE_ADVICE = "To read the elements of an array, or values that span lines, pass multiLine: true";
 
+/** @internal */
+export interface ArrayOptions {
+  /** False for the start of a file, which may end anywhere. */
+  readonly isWhole?: boolean;
+  /** Whether nothing may follow the first array. */
+  readonly isOneArray?: boolean;
+  /** The keys that lead to the array of rows in each outermost value. */
+  readonly rowsAt?: readonly string[] | undefined;
+  /** The encoding of those keys, if it has one byte per character. */
+  readonly encoding?: string | undefined;
+  /** Whether the text outside the array of `rowsAt` becomes blank lines, instead of being left out. */
+  readonly keepsOffsets?: boolean;
+}
+
 /**
  * Yields the text with one line for each element of an outermost array, and for each other outermost value. Bytes are
- * only replaced, so offsets stay the same. The parser of the lines checks the rest of the syntax.
+ * only replaced, so without `rowsAt`, offsets stay the same. The parser of the lines checks the rest of the syntax.
  *
- * `isWhole` is false for the start of a file, which may end anywhere. With `isOneArray`, nothing may follow the first array.
- *
- * @throws INVALID_DATA if the brackets do not match
+ * @throws INVALID_DATA if the brackets do not match, or a key of `rowsAt` is missing
  * @internal
  */
 export function* arrayLines(
   chunks: Iterable<Uint8Array>,
   path: string,
-  { isWhole = true, isOneArray = false } = {},
+  options: ArrayOptions = {},
 ): Generator<Uint8Array> {
-  const splitter = new ArraySplitter(path, isOneArray);
-  for (const chunk of chunks) yield splitter.rewrite(new Uint8Array(chunk));
-  if (isWhole) splitter.requireEnd();
+  const splitter = new ArraySplitter(path, options);
+  for (const chunk of chunks) yield* splitter.rewrite(new Uint8Array(chunk));
+  if (options.isWhole !== false) splitter.requireEnd();
 }
 
 /** Turns `[{"a":\n1},2]` into ` {"a": 1}\n2\n`, one chunk after another. */
 class ArraySplitter {
   readonly #path: string;
-  readonly #isOneArray: boolean;
+  readonly #options: ArrayOptions;
+  readonly #finder: RowsFinder | undefined;
   /** The open brackets, not counting the outermost array. */
   #depth = 0;
   /** The offset of the current chunk. */
@@ -47,14 +61,27 @@ class ArraySplitter {
   #isInString = false;
   #isEscaped = false;
 
-  constructor(path: string, isOneArray: boolean) {
+  constructor(path: string, options: ArrayOptions) {
     this.#path = path;
-    this.#isOneArray = isOneArray;
+    this.#options = options;
+    this.#finder = options.rowsAt && new RowsFinder(options.rowsAt, options.encoding, this.#invalid.bind(this));
   }
 
-  /** Changes the bytes in place. */
-  rewrite(bytes: Uint8Array): Uint8Array {
-    let at = this.#isInString ? this.#afterString(bytes, 0) : 0;
+  /** Changes the bytes in place, and yields their pieces. */
+  *rewrite(bytes: Uint8Array): Generator<Uint8Array> {
+    for (let at = 0; at < bytes.length;) {
+      const start = this.#isInArray ? at : (this.#finder?.find(bytes, at) ?? at);
+      // Without a line break in each chunk, the blanks could exceed the limit of a record.
+      if (start > at && this.#options.keepsOffsets) yield bytes.subarray(at, start).fill(SPACE).fill(LF, -1);
+      at = this.#rewriteValues(bytes, start);
+      if (at > start) yield bytes.subarray(start, at);
+    }
+    this.#offset += bytes.length;
+  }
+
+  /** Returns the length of the chunk, or the index after the array of `rowsAt`. */
+  #rewriteValues(bytes: Uint8Array, start: number): number {
+    let at = this.#isInString ? this.#afterString(bytes, start) : start;
     while (at < bytes.length) {
       const byte = bytes[at] as number;
       if (this.#hasEnded && byte > SPACE)
@@ -66,14 +93,14 @@ class ArraySplitter {
       } else {
         bytes[at] = this.#replacementOf(byte, at);
         at++;
+        if (byte === CLOSE_ARRAY && !this.#isInArray && this.#finder !== undefined) break;
       }
     }
-    this.#offset += bytes.length;
-    return bytes;
+    return at;
   }
 
   requireEnd(): void {
-    if (this.#isInArray || this.#isInString || this.#depth > 0)
+    if (this.#isInArray || this.#isInString || this.#depth > 0 || this.#finder?.isInDocument)
       throw this.#invalid("ends inside a JSON value. It is incomplete, or a bracket or a quote is missing");
   }
 
@@ -121,7 +148,7 @@ class ArraySplitter {
     if (bracket !== CLOSE_ARRAY || !this.#isInArray)
       throw this.#invalid(`has a closing bracket without an opening one at byte ${this.#offset + at}`);
     this.#isInArray = false;
-    this.#hasEnded = this.#isOneArray;
+    this.#hasEnded = this.#options.isOneArray === true;
     return LF;
   }
 

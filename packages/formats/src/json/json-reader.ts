@@ -18,6 +18,7 @@ interface JsonSettings {
   readonly isMultiLineJson?: boolean;
   /** Whether `multiLine: false` is stated. */
   readonly isJsonLines?: boolean;
+  readonly rowsAt?: readonly string[];
 }
 
 /** Describes a file by the settings of a reader. */
@@ -35,7 +36,7 @@ export function shapeOfJson(
 /** Returns undefined if an earlier range reads the whole file. */
 function openLines(given: FileRange, type: ValueType | undefined, settings: JsonSettings) {
   const { file } = given;
-  const { encoding } = settings;
+  const { encoding, rowsAt } = settings;
   const opened = openRange(given, encoding);
   try {
     const { text } = opened;
@@ -45,7 +46,8 @@ function openLines(given: FileRange, type: ValueType | undefined, settings: Json
     const range = isSplittable ? given : restOfFile(file);
     const readFrom = (start: number) => {
       const chunks = opened.readFrom(start);
-      return shape === "lines" ? chunks : arrayLines(chunks, file.path, { isOneArray: shape === "array" });
+      if (shape === "lines") return chunks;
+      return arrayLines(chunks, file.path, { isOneArray: shape === "array", rowsAt, encoding, keepsOffsets: true });
     };
     const window = new TextWindow(range, { encoding, readFrom, firstRecord: text.start, isLocal: opened.isLocal });
     window.showProgress(range);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { jsonWriter } from "./json-writer.js";
+import { arrayWriter, jsonWriter } from "./json-writer.js";
 
 it("writes lines without the partition keys", () => {
   const writer = jsonWriter({ partitionBy: ["p"] });
@@ -23,4 +23,17 @@ it.each([
   together.addAll(rows);
   for (const row of rows) single.add(row);
   expect(together.stored()).toEqual(single.stored());
+});
+
+it.each([
+  [[], "[]\n"],
+  [[""], "[]\n"],
+  [['"é"\n2\n', "3\n"], '[\n"é",\n2,\n3\n]\n'],
+  [["1", "2", "\n", "3\n4", "\n"], "[\n12,\n3,\n4\n]\n"],
+])("writes the pieces of lines %j as one array", (pieces, text) => {
+  const chunks = [];
+  const array = arrayWriter({ write: (bytes) => chunks.push(bytes) });
+  for (const piece of pieces) array.write(Buffer.from(piece), 0);
+  array.finish();
+  expect(Buffer.concat(chunks).toString()).toBe(text);
 });

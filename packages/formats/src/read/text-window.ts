@@ -15,7 +15,7 @@ const SPACE = 32;
 
 /** Without a limit, an unclosed quote would load the rest of the file into memory. */
 export const RECORD_BYTES_MAX = 64 << 20;
-export const RECORD_TOO_LONG = `the record is longer than ${RECORD_BYTES_MAX >> 20} MiB. Look for a quote that is never closed`;
+export const RECORD_TOO_LONG = `the record is longer than ${RECORD_BYTES_MAX >> 20} MiB. Look for a quote that is never closed. For the rows inside one JSON document, pass rowsAt`;
 /** V8 allocates the string of a window this small in its young generation, and the window stays in the CPU's cache. */
 const WINDOW_BYTES = 64 << 10;
 

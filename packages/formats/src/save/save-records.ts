@@ -1,6 +1,15 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, SaveResult, VolleyContext } from "volley";
+import type {
+  FileFormat,
+  RDD,
+  SaveCsvOptions,
+  SaveJsonOptions,
+  SaveMode,
+  SaveParquetOptions,
+  SaveResult,
+  VolleyContext,
+} from "volley";
 import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
@@ -28,7 +37,7 @@ import { findTableColumns } from "./table-columns.js";
 import { attemptWith, attemptWithoutColumns, type TrialWrite } from "./trial-write.js";
 
 /** The options of any writer of files. */
-type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & SaveParquetOptions;
+type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & Pick<SaveJsonOptions, "array"> & SaveParquetOptions;
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -106,7 +115,9 @@ export function saveSettings(format: FileFormat, method: string, options: SaveFi
     sep,
     nullValue,
     ...(options.forSpreadsheet && { forSpreadsheet: true }),
+    ...(options.array && { array: true }),
   };
+  if (options.array && options.singleFile !== true) throw invalidOptions(method, "array needs singleFile: true");
   if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, method);
   warnOfRepeatedTransforms(settings.schema, "writer", method);
   return options.singleFile === true ? singleFileSettings(settings, path, method) : settings;

@@ -29,6 +29,8 @@ export interface ReadSettings extends FormatSettings, RowOptions {
   readonly isMultiLineJson: boolean;
   /** Set if `multiLine: false` is stated for JSON. */
   readonly isJsonLines?: boolean;
+  /** The keys of the option, if it is stated. */
+  readonly rowsAt?: readonly string[];
   /** Any other encoding but UTF-8. The files are converted as they are read. */
   readonly transcodedFrom: string | undefined;
   /** Set by a caller whose use of the rows the stage compiler cannot see. */

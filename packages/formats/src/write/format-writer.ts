@@ -48,6 +48,8 @@ export interface WriteSettings {
   readonly sep: string;
   readonly nullValue: string;
   readonly forSpreadsheet?: boolean;
+  /** Whether a JSON file is one array. */
+  readonly array?: boolean;
 }
 
 /** The size of the Arrow buffers of a row group. */
@@ -55,7 +57,7 @@ export const COLUMNAR_BATCH_BYTES = 24 << 20;
 export const TEXT_BATCH_BYTES = 1 << 20;
 
 /** Writes rows that are encoded as lines. */
-export function lineWriter(file: OutputWriter): PartWriter<string[]> {
+export function lineWriter(file: Pick<OutputWriter, "write">): PartWriter<string[]> {
   return { write: (lines) => file.write(Buffer.from(`${lines.join("\n")}\n`), lines.length) };
 }
 

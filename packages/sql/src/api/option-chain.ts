@@ -10,11 +10,11 @@ export type Options = Record<string, unknown>;
 
 const FLAGS =
   words(`enforceSchema forSpreadsheet header includeHidden inferSchema mergeSchema multiLine overwrite overwriteSchema
-  recursiveFileLookup singleFile`);
+  recursiveFileLookup singleFile array`);
 const NUMBERS = words("footer skip version");
 const OTHERS =
   words(`allowedRoots badRecords basePath dateFormat emptyValue idempotencyKey invalidBytes nullValue partitionBy
-  partitionOverwriteMode pathColumn pathGlobFilter replaceWhere snapshotId timestampFormat timeZone`);
+  partitionOverwriteMode pathColumn pathGlobFilter replaceWhere rowsAt snapshotId timestampFormat timeZone`);
 
 /** Spark ignores the case of an option's name. This has Volley's names by Spark's in lower case, where those differ. */
 const NAMES: ReadonlyMap<string, string> = new Map([

@@ -83,6 +83,8 @@ export interface TextOptions extends PathOptions {
 export interface JsonOptions extends TextOptions {
   /** Whether a value may span lines, and the elements of an array are rows. By default, the start of each file decides. */
   readonly multiLine?: boolean | undefined;
+  /** The key of the array whose elements are the rows, such as "features", or the keys that lead to it. One task reads each file. */
+  readonly rowsAt?: string | readonly string[] | undefined;
 }
 
 /** The dialect of CSV files. */
@@ -247,7 +249,7 @@ export class DataFrameReader extends OptionChain {
   json(paths: Paths, given?: JsonOptions & SchemaOptions): DataFrame<unknown> {
     const options = this.#options("json", given);
     if (options !== undefined) checkFormatOptions("read", "json", options, "read.json", TEXT_ROUTE);
-    return this.#read(jsonFormat(options?.multiLine, this.#skipOption(options)), paths, options ?? {});
+    return this.#read(jsonFormat(options ?? {}, this.#skipOption(options)), paths, options ?? {});
   }
 
   /**

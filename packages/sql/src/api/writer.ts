@@ -3,6 +3,7 @@ import type {
   DeltaCommit,
   SaveCsvOptions,
   SaveDeltaOptions,
+  SaveJsonOptions,
   SaveParquetOptions,
   SaveRecordsOptions,
   SaveResult,
@@ -21,7 +22,7 @@ import type { ColumnName } from "./row-types.js";
 import type { SessionState } from "./session-state.js";
 import { nameParts } from "./table-names.js";
 
-/** The options of `write.json`, which the other methods for files also have. They mean the same as in `saveAsJsonFile`. */
+/** The options that all methods for files have. They mean the same as in `saveAsJsonFile`. */
 export interface WriteOptions<T, Compression = "gzip">
   extends Omit<SaveRecordsOptions<Compression>, "schema" | "partitionBy"> {
   /** Columns whose values become `key=value` directories. The files do not contain them. */
@@ -30,6 +31,9 @@ export interface WriteOptions<T, Compression = "gzip">
 
 /** The options of `write.csv`. They mean the same as in `saveAsCsvFile`. */
 export interface WriteCsvOptions<T> extends WriteOptions<T>, Omit<SaveCsvOptions, keyof SaveRecordsOptions> {}
+
+/** The options of `write.json`. They mean the same as in `saveAsJsonFile`. */
+export interface WriteJsonOptions<T> extends WriteOptions<T>, Pick<SaveJsonOptions, "array"> {}
 
 /** The options of `write.parquet`. They mean the same as in `saveAsParquetFile`. */
 export type WriteParquetOptions<T> = WriteOptions<T, NonNullable<SaveParquetOptions["compression"]>>;
@@ -100,8 +104,8 @@ export class DataFrameWriter<T> extends OptionChain {
     return this.#write("csv", directory, options);
   }
 
-  /** Writes one JSON object per line. */
-  async json(directory: string | URL, options: WriteOptions<T> = {}): Promise<SaveResult> {
+  /** Writes one JSON object per line, or with `array` one array. */
+  async json(directory: string | URL, options: WriteJsonOptions<T> = {}): Promise<SaveResult> {
     return this.#write("json", directory, options);
   }
 

@@ -1,6 +1,6 @@
 /** CSV and JSON Lines. Their schema is inferred once on the driver, from the first rows of the first files. */
 
-import { VolleyError } from "volley";
+import { type ReadJsonOptions, VolleyError } from "volley";
 import { type InputFile, splitFiles } from "volley/extend";
 import {
   type CsvStatement,
@@ -28,7 +28,7 @@ import type { FileFormat } from "./file-format.js";
 import { inferCsvColumns } from "./infer-csv.js";
 import { JsonInference } from "./infer-json.js";
 import { type Action, warn } from "./table.js";
-import { csvSyntax, jsonSyntax, readSample, readSamples, sampleCallOf } from "./text-samples.js";
+import { csvSyntax, jsonSyntax, readNestedSample, readSample, readSamples, sampleCallOf } from "./text-samples.js";
 
 export interface CsvDialect extends CsvStatement {
   readonly isHeaderAssumed?: boolean;
@@ -47,10 +47,18 @@ type SkipOption = TextLayout["badRecords"];
 const ASSUMED_BYTES_PER_VALUE = { csv: 8, json: 20 };
 const EXPLAINED_BYTES = 2 * 2 ** 20;
 
-export function jsonFormat(multiLine: boolean | undefined, badRecords: SkipOption): FileFormat {
+export function jsonFormat(
+  stated: Pick<ReadJsonOptions<unknown>, "multiLine" | "rowsAt">,
+  badRecords: SkipOption,
+): FileFormat {
+  const rowsAt = stated.rowsAt === undefined ? undefined : [stated.rowsAt].flat();
+  const multiLine = rowsAt !== undefined || stated.multiLine;
+
   async function infer(files: readonly InputFile[], action: Action) {
     const inference = new JsonInference();
-    for await (const { text, rowsMax } of readSamples(files, jsonSyntax(multiLine), action)) {
+    const read = (file: InputFile) =>
+      rowsAt === undefined ? readSample(file, jsonSyntax(multiLine), action) : readNestedSample(file, rowsAt, action);
+    for await (const { text, rowsMax } of readSamples(files, read)) {
       for (const line of text.split("\n", rowsMax)) {
         if (badRecords === undefined || jsonProblem(line.trim()) === undefined) inference.addLine(line);
       }
@@ -64,7 +72,7 @@ export function jsonFormat(multiLine: boolean | undefined, badRecords: SkipOptio
     async describe(files, declared, action) {
       const columns = declared ?? (await infer(files, action));
       return {
-        layout: { format: "json", isInferred: declared === undefined, multiLine, badRecords },
+        layout: { format: "json", isInferred: declared === undefined, multiLine, rowsAt, badRecords },
         columns,
         bytesPerRow: columns.length * ASSUMED_BYTES_PER_VALUE.json,
       };
@@ -138,7 +146,11 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
       const sampled = { ...dialect, dateFormat: undefined, timestampFormat: undefined };
       const { columns, findings } =
         declared === undefined
-          ? await inferCsvColumns(readSamples(files, csvSyntax(dialect), action), settings, action)
+          ? await inferCsvColumns(
+              readSamples(files, (file) => readSample(file, csvSyntax(dialect), action)),
+              settings,
+              action,
+            )
           : {
               columns: declared,
               findings: await sampleCsv(

@@ -2,7 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import { VolleyError } from "volley";
-import type { InputFile } from "volley/extend";
+import { createSource, type InputFile } from "volley/extend";
 import {
   arrayLines,
   type CsvDescription,
@@ -16,6 +16,7 @@ import {
 } from "volley/formats";
 import { collectStep, ENCODING_ADVICE, type OpenText } from "volley/internal";
 import { CsvScanner, NO_QUOTING } from "../task/csv-scanner.js";
+import { firstNestedRows } from "../task/stage-json.js";
 import type { Action } from "./table.js";
 
 const SAMPLE_ROWS = 20_480;
@@ -63,13 +64,12 @@ export function sampleCallOf({ context, signal }: Action): SampleCall {
 /** @throws FILE_DAMAGED if a sample is not UTF-8 */
 export async function* readSamples<Layout extends CsvDescription | JsonShape>(
   files: readonly InputFile[],
-  syntax: SampleSyntax<Layout>,
-  action: Action,
+  read: (file: InputFile) => Promise<{ layout: Layout; bytes: Buffer }>,
 ): AsyncGenerator<Sample<Layout>> {
   let numFiles = 0;
   let numBytes = 0;
   for (const file of files) {
-    const { layout, bytes } = await readSample(file, syntax, action);
+    const { layout, bytes } = await read(file);
     const text = bytes.toString();
     if (!isUtf8(bytes)) {
       const line = text.slice(0, text.indexOf("\ufffd")).split("\n").length + linesAbove(layout);
@@ -106,6 +106,18 @@ export async function readSample<Layout extends CsvDescription | JsonShape>(
     if (records > SAMPLE_ROWS || length >= MAX_SAMPLE_BYTES)
       return { layout, bytes: bytes.subarray(0, lastRecordEnd || lastAsciiEnd(bytes)) };
   }
+}
+
+/** Like `readSample`, with the option `rowsAt`. A task reads the file, because the rows may begin anywhere in it. */
+export async function readNestedSample(
+  file: InputFile,
+  rowsAt: readonly string[],
+  { context, signal }: Action,
+): Promise<{ layout: JsonShape; bytes: Buffer }> {
+  const read = firstNestedRows.bind(undefined, rowsAt, { rows: SAMPLE_ROWS, bytes: MAX_SAMPLE_BYTES });
+  const lines = await collectStep(createSource(context, [file], read, { name: "inferSchema" }), signal);
+  const bytes = Buffer.concat(lines);
+  return { layout: "values", bytes: bytes.subarray(0, bytes.lastIndexOf("\n") + 1 || lastAsciiEnd(bytes)) };
 }
 
 /** A sample without a line feed is cut between characters, after its last carriage return if it has one. */

@@ -54,8 +54,9 @@ interface TextSettings {
 
 export interface JsonLayout extends TextSettings {
   readonly format: "json";
-  /** The option, if it is stated. */
+  /** The option, if it is stated. It is true with `rowsAt`. */
   readonly multiLine: boolean | undefined;
+  readonly rowsAt?: readonly string[] | undefined;
 }
 
 export interface CsvLayout extends TextSettings {

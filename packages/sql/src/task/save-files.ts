@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { sep } from "node:path";
 import type { TaskContext } from "volley";
 import { type Batch, type OutputWriter, partitionDirectory, type TaskOutput } from "volley/extend";
-import { checkPartitionValue, csvRecords, csvStart, type PartitionKey } from "volley/formats";
+import { arrayWriter, checkPartitionValue, csvRecords, csvStart, type PartitionKey } from "volley/formats";
 import { CsvQuotes } from "volley/internal";
 import { newScratchDirectory, runningTask } from "./kernel.js";
 import type { FileSettings, WrittenFile } from "./outputs.js";
@@ -41,14 +41,17 @@ export async function saveWrittenFiles(
       checkDirectory(directory, keys);
       const file = output.create({ directory: portableDirectory(directory), extension: `.${format}`, compression });
       const start = format === "csv" ? correctedStart(path, settings) : undefined;
-      if (workDirectory !== undefined && start === undefined && file.adopt !== undefined) file.adopt(path, rows);
-      else copy(written, start, file);
+      const array = settings.array ? arrayWriter(file) : undefined;
+      const isFinal = start === undefined && array === undefined;
+      if (workDirectory !== undefined && isFinal && file.adopt !== undefined) file.adopt(path, rows);
+      else copy(written, start, array ?? file);
+      array?.finish();
       file.close();
     }
   }
 }
 
-function copy({ path, rows }: WrittenFile, start: Uint8Array | undefined, file: OutputWriter): void {
+function copy({ path, rows }: WrittenFile, start: Uint8Array | undefined, file: Pick<OutputWriter, "write">): void {
   let isFirst = true;
   for (const chunk of readChunks(path)) {
     file.write(isFirst ? (start ?? chunk) : chunk, isFirst ? rows : 0);

@@ -1,12 +1,14 @@
 /** Prepares a part of a JSON file for DuckDB, which reads JSON Lines in place, and otherwise a copy in that form. */
 
 import { truncateSync } from "node:fs";
+import type { InputFile } from "volley/extend";
 import {
   arrayLines,
   type DeclaredField,
   describeJson,
   FieldSearch,
   type OpenRange,
+  openRange,
   RECORD_BYTES_MAX,
 } from "volley/formats";
 import { childType, type SqlType, structType } from "../types/sql-type.js";
@@ -50,7 +52,8 @@ export async function stageJson(
     const bytes = readLinesInRange(readFrom, range, (offset) => {
       startOffset = offset;
     });
-    const chunks = file.isMultiLine ? arrayLines(bytes, part.file.path, { isOneArray: shape === "array" }) : bytes;
+    const array = { isOneArray: shape === "array", rowsAt: layout.rowsAt };
+    const chunks = file.isMultiLine ? arrayLines(bytes, part.file.path, array) : bytes;
     file.localPath = staging.scratchPath("json");
     isComplete = copyLines(file.localPath, chunks, maxBytes);
   }
@@ -61,6 +64,27 @@ export async function stageJson(
     ? await skipBadRecords(layout, staging, { startOffset, numFields: 0 }, create)
     : create();
   return { ...reader, isComplete };
+}
+
+/** Yields the lines of the rows at `rowsAt`, until they have reached one of the limits. The last may be cut short. */
+export function* firstNestedRows(
+  rowsAt: readonly string[],
+  limits: { readonly rows: number; readonly bytes: number },
+  file: InputFile,
+): Generator<Uint8Array> {
+  const { text, readFrom, close } = openRange({ file, start: 0, length: file.size });
+  let rows = 0;
+  let bytes = 0;
+  try {
+    for (const chunk of arrayLines(readFrom(text.start), file.path, { rowsAt })) {
+      for (let at = chunk.indexOf(LINE_FEED); at >= 0; at = chunk.indexOf(LINE_FEED, at + 1)) rows++;
+      bytes += chunk.length;
+      yield chunk.slice();
+      if (rows > limits.rows || bytes > limits.bytes) return;
+    }
+  } finally {
+    close();
+  }
 }
 
 /** Returns whether it has copied all lines, and not only those within about `maxBytes`. */

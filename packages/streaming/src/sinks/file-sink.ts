@@ -68,7 +68,7 @@ export function fileSink<T = unknown, Output = T>(
   requirePath(path, "fileSink: the directory");
   if (options !== undefined)
     checkFileOptions("save", options, "fileSink", {
-      without: ["mode", "signal", "singleFile"],
+      without: ["mode", "signal", "singleFile", "array"],
       own: { changelog: undefined },
     });
   const {

@@ -4,7 +4,7 @@ import { stat } from "node:fs/promises";
 import {
   type EncodingOptions,
   type FileFormat,
-  type ReadCsvOptions,
+  type ReadJsonOptions,
   type ReadRecordsOptions,
   type VolleyContext,
   VolleyError,
@@ -25,10 +25,10 @@ export interface FileSettings {
 
 /** Whether each record is made of whole lines, whose bytes can be read without those before them. */
 export function readsLines({ format, readerOptions }: FileSettings): boolean {
-  const { multiLine, encoding = "utf-8" } = readerOptions as ReadCsvOptions<unknown>;
+  const { multiLine, rowsAt, encoding = "utf-8" } = readerOptions as ReadJsonOptions<unknown>;
   const canonical = canonicalEncoding(encoding) ?? encoding;
   if (canonical !== "utf-8" && singleByteDecoder(canonical) === undefined) return false;
-  return format === undefined || format === "csv" || (format === "json" && multiLine !== true);
+  return format === undefined || format === "csv" || (format === "json" && multiLine !== true && rowsAt === undefined);
 }
 
 /** Returns the files sorted by path. */

@@ -4,7 +4,7 @@ import type {
   RDD,
   ReadColumnsOptions,
   ReadCsvOptions,
-  ReadTextRecordsOptions,
+  ReadJsonOptions,
   VolleyContext,
 } from "volley";
 import { NO_FINDINGS, readRecordFiles } from "volley/formats";
@@ -38,7 +38,7 @@ type ReaderOptions<O> = Omit<O, "minPartitions">;
 export type RecordSourceOptions<T> = FileSourceOptions &
   (
     | ({ readonly format: "csv" } & ReaderOptions<ReadCsvOptions<T>>)
-    | ({ readonly format: "json" } & ReaderOptions<ReadTextRecordsOptions<T>>)
+    | ({ readonly format: "json" } & ReaderOptions<ReadJsonOptions<T>>)
     | ({ readonly format: "parquet" | "arrow" } & ReaderOptions<ReadColumnsOptions<T>>)
   );
 

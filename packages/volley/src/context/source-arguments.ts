@@ -46,6 +46,7 @@ export function textFormat(options: TextFileOptions, method: string): Partial<Te
   };
 }
 
+export const FLAG = [(value: unknown) => typeof value === "boolean", "true or false"] as const;
 export const ENCODING_RULES = { encoding: undefined, invalidBytes: undefined };
 
 /** Normalizes `paths` to a list of strings. */

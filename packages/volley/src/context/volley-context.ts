@@ -54,8 +54,8 @@ import type {
   ReadCsvOptions,
   ReadDeltaOptions,
   ReadIcebergOptions,
+  ReadJsonOptions,
   ReadRecordsOptions,
-  ReadTextRecordsOptions,
 } from "@volley/engine/rdd/file-formats.js";
 import { RDD } from "@volley/engine/rdd/rdd.js";
 import type { ActionOptions } from "@volley/engine/rdd/rdd-context.js";
@@ -68,6 +68,7 @@ import {
   ENCODING_RULES,
   type EncodingOptions,
   type FileOptions,
+  FLAG,
   type Paths,
   pathList,
   type TextFileOptions,
@@ -268,6 +269,12 @@ export class VolleyContext {
   }
 
   /**
+   * Returns `[path, line]` for each line of text files. The path is absolute, or a URL without its secrets.
+   *
+   * @example vc.textFile("logs/today.log", { withPath: true }).countByKey()
+   */
+  textFile(paths: Paths, options: TextFileOptions & { readonly withPath: true }): RDD<[path: string, line: string]>;
+  /**
    * Returns the lines of text files. `paths` is a path, a glob (`* ? [ab] {a,b}`, and `**` for any depth), a directory, or
    * a list of these. Files are read in the order of their names and split into at least about `minPartitions`
    * partitions. Compressed files (.gz, .bz2, .deflate, .br, .zst) are not split, and empty files have no partition.
@@ -278,12 +285,20 @@ export class VolleyContext {
    * @throws FILE_NOT_FOUND, FILE_UNSUPPORTED or FILE_DAMAGED, when an action runs
    * @see Spark's SparkContext.textFile
    */
-  textFile(paths: Paths, options: number | TextFileOptions = {}): RDD<string> {
+  textFile(paths: Paths, options?: number | (TextFileOptions & { readonly withPath?: false | undefined })): RDD<string>;
+  textFile(
+    paths: Paths,
+    options: number | (TextFileOptions & { readonly withPath?: boolean | undefined }) = {},
+  ): RDD<string> | RDD<[path: string, line: string]> {
     const given = typeof options === "object" && options !== null ? options : { minPartitions: options };
-    const params = this.#fileParams(paths, given, "textFile", { ...ENCODING_RULES, lineSep: undefined });
-    const format = textFormat(given, "textFile");
+    const params = this.#fileParams(paths, given, "textFile", {
+      ...ENCODING_RULES,
+      lineSep: undefined,
+      withPath: FLAG,
+    });
+    const format = { ...textFormat(given, "textFile"), ...(given.withPath && { withPath: true }) };
     const isDefault = Object.keys(format).length === 0;
-    return this.#source("textFile", (make) =>
+    return this.#source<string>("textFile", (make) =>
       isDefault
         ? textFile(make, params)
         : delimitedTextFile(make, { ...params, encoding: "utf-8", lineSep: undefined, ...format }),
@@ -304,14 +319,14 @@ export class VolleyContext {
   }
 
   /**
-   * Returns the values of JSON Lines files, which have one value per line, or with `multiLine` the elements of each
-   * file's array. `paths` is as in `csvFile`. A schema converts strings to bigints and Dates. See docs/guide/formats.md.
+   * Returns the values of JSON Lines files, which have one value per line, or the elements of each file's array, which
+   * `rowsAt` finds inside a document. `paths` is as in `csvFile`. A schema converts strings to bigints and Dates. See docs/guide/formats.md.
    *
    * @example vc.jsonFile("events/", { schema: z.object({ id: z.bigint(), at: z.date() }), badRecords: "skip" })
    * @throws INVALID_DATA from the action, for a line that is not valid JSON or that the schema rejects
    * @see Spark's DataFrameReader.json
    */
-  jsonFile<T = unknown>(paths: Paths, options: ReadTextRecordsOptions<T> = {}): RDD<T> {
+  jsonFile<T = unknown>(paths: Paths, options: ReadJsonOptions<T> = {}): RDD<T> {
     return this.#records("json", paths, options);
   }
 
@@ -398,7 +413,7 @@ export class VolleyContext {
     checkOptions(given, method, {
       minPartitions: undefined,
       ...ownRules,
-      includeHidden: [(value) => typeof value === "boolean", "true or false"],
+      includeHidden: FLAG,
     });
     const minPartitions = this.#minPartitions(given.minPartitions, method);
     const { includeHidden } = given;

@@ -49,7 +49,7 @@ function emitRowLoop<P>(e: OperatorEmitter<P>, rows: string, next: EmitNext): vo
   e.loop(`for (const ${row} of ${rows})`, () => next(variable(row)));
 }
 
-type DelimitedTextParams = FilesParams & TextFormat;
+type DelimitedTextParams = FilesParams & TextFormat & { readonly withPath?: boolean };
 type DecodedParams = FilesParams & Partial<TextDecoding>;
 
 /** A separate operator from textFile, so that the optimizations that scan UTF-8 bytes never apply to it. */
@@ -60,6 +60,7 @@ const delimitedTextOperator = defineOperator<DelimitedTextParams>({
   bindings: ({ encoding, lineSep }) => [encoding, lineSep],
   emit(e, next) {
     const format = [e.binding(0), e.binding(1), e.params.replacesInvalid === true];
+    if (e.params.withPath) format.push(true);
     emitRowLoop(e, `t.files.delimitedText(${e.taskInput()}, ${format.join(", ")})`, next);
   },
 });
@@ -125,7 +126,7 @@ const durable = defineOperator<DurableParams>({
   emit: (e: OperatorEmitter<DurableParams>) => e.scanBatches(`t.files.objectBatches(${e.taskInput()}, false, true)`),
 });
 
-/** The lines of text files with a custom encoding or line separator. */
+/** The lines of text files with a custom encoding or line separator, or with their paths. */
 export function delimitedTextFile(make: NodeFactory, params: DelimitedTextParams): RddNode {
   return make(delimitedTextOperator.kind, [], params);
 }

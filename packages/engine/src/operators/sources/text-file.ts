@@ -71,7 +71,7 @@ export function textFile(make: NodeFactory, params: TextFileParams): RddNode {
 /** The lines of a `textFile` node as `[{ path, offset }, line]`. Returns undefined for any other node, and for lines whose bytes cannot be counted. */
 export function positionedLines(make: NodeFactory, lines: RddNode): RddNode | undefined {
   if (lines.kind !== textFileOperator.kind && lines.kind !== DELIMITED_TEXT) return undefined;
-  const { encoding = "utf-8", lineSep } = lines.params as DecodedParams;
+  const { encoding = "utf-8", lineSep, withPath } = lines.params as DecodedParams & { withPath?: boolean };
   const isCountable = lineSep === undefined && (encoding === "utf-8" || singleByteDecoder(encoding) !== undefined);
-  return isCountable ? make(positionedLinesOperator.kind, [], lines.params) : undefined;
+  return isCountable && !withPath ? make(positionedLinesOperator.kind, [], lines.params) : undefined;
 }

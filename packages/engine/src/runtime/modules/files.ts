@@ -51,8 +51,9 @@ export class TaskFiles {
     encoding: string,
     lineSep: string | undefined,
     replacesInvalid = false,
-  ): Iterable<string> {
-    return readDelimitedText(this.#io, splitsOf(input), { encoding, lineSep, replacesInvalid });
+    withPath = false,
+  ): Iterable<unknown> {
+    return readDelimitedText(this.#io, splitsOf(input), { encoding, lineSep, replacesInvalid }, withPath);
   }
 
   wholeFiles(input: TaskInput): Iterable<unknown> {

@@ -1,5 +1,5 @@
 /**
- * Reads text files with an encoding other than UTF-8 or with a custom line separator. (text-lines.ts is the faster
+ * Reads text files with an encoding other than UTF-8, a custom line separator or their paths. (text-lines.ts is the faster
  * reader for the default format.)
  *
  * Both ends of a split are first moved forward to a boundary, which is a position where a reader that started at the
@@ -8,6 +8,7 @@
  */
 
 import { VolleyError } from "../../lib/errors.js";
+import { withoutSecrets } from "../../lib/files/locations.js";
 import { countedChunks } from "../files/counted-chunks.js";
 import type { FileSplit, TaskIo } from "../task/task-io.js";
 import { currentScan } from "../task/task-progress.js";
@@ -25,13 +26,19 @@ const SEARCH_CHUNK_BYTES = 16 << 10;
 /** V8's longest string. */
 const LINE_CHARACTERS_MAX = 0x1fffffe8;
 
-export function* readDelimitedText(io: TaskIo, splits: readonly FileSplit[], format: TextFormat): Generator<string> {
+export function* readDelimitedText(
+  io: TaskIo,
+  splits: readonly FileSplit[],
+  format: TextFormat,
+  withPath = false,
+): Generator<string | [path: string, line: string]> {
   const scan = currentScan();
   for (const split of scan.parts(splits, ({ length }) => length)) {
+    const path = withoutSecrets(split.path);
     for (const lines of splitLines(textOfSplit(io, split, format), format.lineSep, split.path)) {
       io.metrics.rowsRead += lines.length;
       scan.startBatch(lines.length);
-      yield* lines;
+      yield* withPath ? lines.map((line): [string, string] => [path, line]) : lines;
     }
   }
 }
