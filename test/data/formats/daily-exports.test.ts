@@ -105,6 +105,30 @@ describe("a value with two readings", () => {
   });
 });
 
+describe("a chain", () => {
+  const chain = (path, options = {}) => session.read.options({ header: true, inferSchema: true, ...options }).csv(path);
+  const orders = "id;day;paid;price;weight\n1;9/30/2024;2024-10-02;12,50;1.250\n2;10/1/2024;2024-10-03;1.204,75;2\n";
+
+  it("infers only plain numbers and ISO 8601, and the formats that it states", async () => {
+    const first = { id: 1, day: "9/30/2024", paid: new Date("2024-10-02"), price: "12,50", weight: 1.25 };
+    expect(await chain(save(orders)).first()).toEqual(first);
+    const stated = chain(save(orders), { dateFormat: "M/d/yyyy", decimal: "," }).select("day", "price");
+    expect(await stated.first()).toEqual({ day: new Date("2024-09-30"), price: 12.5 });
+  });
+
+  it("caches days with two readings, and follows the job's pattern", async () => {
+    const days = chain(save("id,day\n1,03/02/2024\n")).cache();
+    expect(await days.select(F.month(F.toDate("day", "dd/MM/yyyy")).alias("month")).first()).toEqual({ month: 2 });
+  });
+
+  it("still refuses titles, totals and the order of such text", async () => {
+    await expect(chain(save("Sales;;\n;;\nid;city;n\n1;Bonn;2\n")).count()).rejects.toThrow("skip: 2");
+    await expect(chain(save("city;n\nBonn;1,5\nGraz;2,25\nTotal;3,75\n")).count()).rejects.toThrow("footer: 1");
+    await expect(chain(save(orders)).orderBy("day").first()).rejects.toThrow('dateFormat: "%m/%d/%Y"');
+    await expect(chain(save(orders)).agg(F.max("price")).first()).rejects.toThrow('decimal: ","');
+  });
+});
+
 describe("every reader", () => {
   const Row = z.object({ name: z.string().nullable(), n: z.number().nullable() });
   const TYPES = { name: "varchar", n: "double" } as const;

@@ -300,6 +300,8 @@ export class DataFrameReader extends OptionChain {
       isEmptyAssumed: emptyValue === undefined,
       enforceSchema,
       inferSchema: options.inferSchema,
+      // Only a chain replaces the options.
+      isChain: options !== given,
       hasDefaultSep: options.sep === undefined,
       skip,
       footer,

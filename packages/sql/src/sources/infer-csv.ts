@@ -33,6 +33,7 @@ interface CsvInference extends Pick<CsvLayout, "header" | "nullValue" | "formats
   readonly options: Parameters<typeof findFormats>[2];
   /** Whether all columns are text. */
   readonly keepsText: boolean;
+  readonly isChain: boolean;
   readonly numFiles: number;
 }
 
@@ -57,13 +58,14 @@ export async function inferCsvColumns(
   const isSepFound = firstLayout.isSepFound;
   if (settings.keepsText)
     return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: { formats: [], isSepFound } };
-  // Programs write plain numbers and ISO 8601, so any other value of theirs is text.
-  const candidates = areParts && settings.options.decimal === undefined ? [] : sampled;
+  // Programs write plain numbers and ISO 8601, and Spark infers only those. Any other value is then text.
+  const isPlain = areParts || settings.isChain;
+  const candidates = isPlain && settings.options.decimal === undefined ? [] : sampled;
   const found = findFormats(candidates, firstLayout.quoting.sep, settings.options);
   const columns: TableColumn[] = [];
   const formats: [string, ValueFormat][] = [];
   for (const each of sampled) {
-    const finding = areParts && typeof found.get(each.name)?.format === "string" ? undefined : found.get(each.name);
+    const finding = isPlain && typeof found.get(each.name)?.format === "string" ? undefined : found.get(each.name);
     const format = finding?.doubt === undefined ? finding?.format : undefined;
     const formatted =
       format !== undefined && !isStated(format, settings) && formattedColumn(each.name, each.values, format);

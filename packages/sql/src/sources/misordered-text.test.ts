@@ -10,6 +10,13 @@ it.each([
   [["1,234", "99.00", "n/a", "NULL"], 'nullValue: ["n/a","NULL"]'],
   [["12,5", "9,25"], 'decimal: ","'],
   [["28,801", "30", "34,02", "9,5"], 'decimal: ","'],
+  [["1,234.50", "99.00"], 'pass decimal: "."'],
+  [["1,234", "9"], 'pass decimal: "." or decimal: ","'],
+  [
+    ["9/30/2024", "10/1/2024"],
+    'not in ISO 8601, and as text "9/30/2024" is greater than "10/1/2024". Pass dateFormat: "%m/%d/%Y"',
+  ],
+  [["30.09.2024 08:15", "01.10.2024 09:00"], 'timestampFormat: "%d.%m.%Y %H:%M"'],
   [["10", "9", "--"], 'nullValue: "--"'],
   [["10.1", "10.10", "9.5"], "codes or versions"],
   [["10", "9", "9", "unknown", "other"], '"unknown" is not a number'],

@@ -1,6 +1,6 @@
 /** Notices an inferred column that stays text, although most of it is numbers or dates that sort in another order. */
 
-import { dateFormatsOf, valueParser } from "volley/formats";
+import { dateFormatsOf, hasTime, type ValueFormat, valueParser } from "volley/formats";
 import { parseIsoDate, showValue } from "volley/internal";
 
 /** A number with a unit, such as 12% or 3 kg. */
@@ -14,7 +14,8 @@ const LISTED_PLACEHOLDERS_MAX = 5;
 /** One way to read a column. It returns what sorts like the value, or undefined for other text. */
 type Reading = (text: string) => number | string | undefined;
 
-const NUMBER_READINGS = ([".", ","] as const).map((decimal): Reading => {
+const MARKS = [".", ","] as const;
+const NUMBER_READINGS = MARKS.map((decimal): Reading => {
   const parse = valueParser({ decimal, currency: null });
   return (text) => {
     // Phone numbers have spaces and brackets too.
@@ -48,8 +49,9 @@ export function misorderedText(cells: readonly string[], nulls: readonly string[
     const other = numbers.unread ?? filled.find((text) => !/^[\d.,+-]*$/.test(text));
     if (other !== undefined)
       return `${showValue(other)} is not a number, and ${numbers.order}. Extract the number, and convert it with tryCast`;
+    const marks = MARKS.filter((decimal) => fitsAll({ decimal, currency: null }, filled));
     return filled.some((text) => text.includes(","))
-      ? `its commas may be those of lists, and ${numbers.order}. If they are decimal marks, pass decimal: ","`
+      ? `its commas may be those of lists, and ${numbers.order}. If they are numbers, pass ${marks.map((mark) => `decimal: "${mark}"`).join(" or ")}`
       : `its values may be codes or versions, and ${numbers.order}. If they are numbers, cast them`;
   }
   const formats = dayFormatsOf(filled);
@@ -58,12 +60,19 @@ export function misorderedText(cells: readonly string[], nulls: readonly string[
   if (placeholder !== undefined) return `${showValue(placeholder)} is not a date, and ${dates.order}. ${ifMissing}`;
   if (dates.unread !== undefined)
     return `${showValue(dates.unread)} is not a date, and ${dates.order}. Convert the others with tryToDate`;
-  const options = formats.flatMap(({ format, count }) =>
-    count === filled.length && !filled.some((text) => text.includes(":")) ? `dateFormat: "${format}"` : [],
+  const common = [...new Set([...dateFormatsOf(filled[0] ?? ""), ...formats.map(({ format }) => format)])].filter(
+    (format) => fitsAll(format, filled),
   );
-  return options.length > 0
-    ? `its years have two digits, and ${dates.order}. Pass ${options.join(" or ")}`
-    : `its dates have no common format, and ${dates.order}. Convert them with tryToDate for each format, and coalesce`;
+  if (common.length === 0)
+    return `its dates have no common format, and ${dates.order}. Convert them with tryToDate for each format, and coalesce`;
+  const options = common.map((format) => `${hasTime(format) ? "timestampFormat" : "dateFormat"}: "${format}"`);
+  const cause = common[0]?.includes("%y") ? "its years have two digits" : "its dates are not in ISO 8601";
+  return `${cause}, and ${dates.order}. Pass ${options.join(" or ")}`;
+}
+
+function fitsAll(format: ValueFormat, cells: readonly string[]): boolean {
+  const parse = valueParser(format);
+  return cells.every((text) => parse(text) !== undefined);
 }
 
 interface Misorder {

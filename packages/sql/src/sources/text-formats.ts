@@ -33,6 +33,8 @@ import { csvSyntax, jsonSyntax, readNestedSample, readSample, readSamples, sampl
 export interface CsvDialect extends CsvStatement {
   readonly isHeaderAssumed?: boolean;
   readonly inferSchema?: boolean | undefined;
+  /** Whether one of Spark's chains has set the options. */
+  readonly isChain?: boolean;
   readonly enforceSchema?: boolean | undefined;
   readonly nullValue: NullValue;
   /** Whether the user has not said what an empty field that differs from `nullValue` is. */
@@ -140,6 +142,7 @@ export function csvFormat(dialect: CsvDialect, badRecords: SkipOption): FileForm
         ...layout,
         options: dialect,
         keepsText: dialect.inferSchema === false,
+        isChain: dialect.isChain === true,
         numFiles: files.length,
       };
       // DuckDB applies the stated formats of dates.
