@@ -9,8 +9,8 @@ import { findAll } from "../logical/syntax-tree.js";
 import type { TableColumn } from "../types/sql-type.js";
 import type { BoundExpression } from "./zone-casts.js";
 
-/** The plan's stand-in for the marked column at an index has this alias, followed by the index. */
-export const MARK = `${GENERATED_PREFIX}written_`;
+/** The plan's stand-in for the marks at an index has this alias, followed by the index. */
+const MARK = `${GENERATED_PREFIX}written_`;
 
 interface Expression extends BoundExpression {
   readonly index?: number;
@@ -36,8 +36,11 @@ interface Operator {
   readonly expr_types?: readonly unknown[];
 }
 
-/** The marked column that each output of an operator is, if any. The list ends where its layout is not known. */
-type Outputs = { readonly columns: readonly (TableColumn | undefined)[]; readonly isComplete: boolean };
+/** The marked columns whose values an output has. After a union, they can be several. */
+export type Marks = readonly TableColumn[];
+
+/** The marks of each output of an operator. The list ends where its layout is not known. */
+type Outputs = { readonly columns: readonly Marks[]; readonly isComplete: boolean };
 
 export interface WrittenUses {
   /** The columns with a doubt that are sorted or compared by size. */
@@ -46,8 +49,8 @@ export interface WrittenUses {
   readonly asText: ReadonlySet<TableColumn>;
   /** The converted columns whose format the query states, as in `toDate(c, pattern)`. */
   readonly withPattern: ReadonlySet<TableColumn>;
-  /** The marked column that each column of the result is. */
-  readonly result: Outputs["columns"];
+  /** The columns that have been given the file's text, but are cast to dates or numbers without a pattern. */
+  readonly asValue: ReadonlySet<TableColumn>;
 }
 
 const ORDERS = /^COMPARE_(LESS|GREATER|BETWEEN|NOT_BETWEEN)/;
@@ -55,31 +58,34 @@ const ORDERING_FUNCTIONS = /^(min|max|least|greatest|median|quantile_disc)$/;
 /** Their second argument decides. */
 const ORDERING_BY = /^(arg_?(min|max)(_null)?|(min|max)_by)$/;
 const KEEPS_COLUMNS = /^LOGICAL_(FILTER|ORDER_BY|LIMIT|TOP_N|DISTINCT|SAMPLE|WINDOW|UNNEST)$/;
+const SET_OPERATION = /^LOGICAL_(UNION|INTERSECT|EXCEPT)$/;
+const VALUE_TYPES = /^(DATE|TIMESTAMP|DOUBLE|FLOAT|DECIMAL)|INT(EGER)?$/;
 
-export function writtenUses(plan: object, marked: readonly TableColumn[]): WrittenUses {
-  const finder = new UseFinder(marked);
-  const [root] = (plan as { plans: Operator[] }).plans;
-  const result = root === undefined ? [] : finder.visit(root).columns;
-  return { result, ordered: finder.ordered, asText: finder.asText, withPattern: finder.withPattern };
-}
-
-/** Follows the marked columns up through a plan, in which an expression refers to its input by position. */
-class UseFinder {
+/** Follows the marked columns up through the plans of a query, in which an expression refers to its input by position. */
+export class UseFinder implements WrittenUses {
   readonly ordered = new Set<TableColumn>();
   readonly asText = new Set<TableColumn>();
   readonly withPattern = new Set<TableColumn>();
-  readonly #marked: readonly TableColumn[];
+  readonly asValue = new Set<TableColumn>();
+  readonly #marked: Marks[] = [];
   readonly #commonTables = new Map<number | undefined, Outputs>();
 
-  constructor(marked: readonly TableColumn[]) {
-    this.#marked = marked;
+  /** Returns the alias of the expression that stands for these columns in a plan. */
+  aliasOf(marks: Marks): string {
+    return `${MARK}${this.#marked.push(marks) - 1}`;
   }
 
-  visit(operator: Operator): Outputs {
+  /** Adds the uses in a plan, and returns the marks of its result. */
+  addPlan(plan: object): readonly Marks[] {
+    const [root] = (plan as { plans: Operator[] }).plans;
+    return root === undefined ? [] : this.#visit(root).columns;
+  }
+
+  #visit(operator: Operator, isSideOfSet = false): Outputs {
     const { type, children = [], conditions = [], ...own } = operator;
     const sides: Outputs[] = [];
     for (const child of children) {
-      sides.push(this.visit(child));
+      sides.push(this.#visit(child, SET_OPERATION.test(type)));
       // The first child of a common table defines it, and the second reads it.
       if (sides.length === 1 && /_CTE$/.test(type)) this.#commonTables.set(operator.table_index, sides[0] as Outputs);
     }
@@ -91,7 +97,9 @@ class UseFinder {
     }
     if (type === "LOGICAL_PROJECTION" || type === "LOGICAL_AGGREGATE_AND_GROUP_BY") {
       const computed = [...(operator.groups ?? []), ...(operator.expressions ?? [])];
-      return { columns: computed.map((each) => this.#columnOf(each, joined(left, right))), isComplete: true };
+      const marksOf = (each: Expression) =>
+        isSideOfSet && each.type === "OPERATOR_CAST" ? this.#widened(each, left) : this.#marksOf(each, left);
+      return { columns: computed.map(marksOf), isComplete: true };
     }
     return passedOutputs(operator, sides) ?? this.#outputsOfLeaf(operator);
   }
@@ -115,23 +123,34 @@ class UseFinder {
     for (const key of sortKeysIn(parts)) if (!tieBreakers.includes(key)) this.#order(key.expression, input);
     for (const expression of expressions) {
       for (const operand of orderedOperands(expression)) this.#order(operand, input);
-      const parsed = this.#columnOf(patternOperand(expression), input);
-      if (parsed?.written?.format !== undefined) this.withPattern.add(parsed);
-      for (const operand of expression.children ?? []) {
-        const column = this.#columnOf(operand, input);
-        if (column !== undefined && treatsAsText(expression, column)) this.asText.add(column);
+      for (const parsed of this.#marksOf(patternOperand(expression), input))
+        if (parsed.written?.format !== undefined) this.withPattern.add(parsed);
+      for (const column of (expression.children ?? []).flatMap((operand) => this.#marksOf(operand, input))) {
+        if (treatsAsText(expression, column)) this.asText.add(column);
+        if (treatsAsValue(expression, column)) this.asValue.add(column);
       }
     }
   }
 
   #order(expression: Expression | undefined, input: Outputs): void {
-    const column = this.#columnOf(expression, input);
-    if (column?.written?.doubt !== undefined) this.ordered.add(column);
+    for (const column of this.#marksOf(expression, input))
+      if (column.written?.doubt !== undefined) this.ordered.add(column);
   }
 
-  #columnOf(expression: Expression | undefined, input: Outputs): TableColumn | undefined {
-    if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0];
-    return expression?.alias?.startsWith(MARK) ? this.#marked[Number(expression.alias.slice(MARK.length))] : undefined;
+  #marksOf(expression: Expression | undefined, input: Outputs): Marks {
+    if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0] ?? [];
+    if (expression?.alias?.startsWith(MARK)) return this.#marked[Number(expression.alias.slice(MARK.length))] ?? [];
+    return [];
+  }
+
+  /**
+   * A union casts BIGINT to the DOUBLE of its other side. That looks like the user's own cast, which would misread the file's
+   * text, so the marks lose their keys, and a text function fails.
+   */
+  #widened({ children: [operand] = [] }: Expression, input: Outputs): Marks {
+    return this.#marksOf(operand, input).flatMap(({ written, ...column }) =>
+      written?.format === undefined ? [] : { ...column, written: { format: written.format } },
+    );
   }
 }
 
@@ -163,6 +182,11 @@ function treatsAsText({ type, return_type, children = [] }: Expression, column: 
   return /^COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)$/.test(type) && children.some(isWritten);
 }
 
+/** Spark's casts read only plain numbers and ISO 8601, so `year` would fail for 9/30/2024, and a cast would make 1.2 of 1.200. */
+function treatsAsValue({ type, return_type }: Expression, { written }: TableColumn): boolean {
+  return written?.inferredType !== undefined && type === "OPERATOR_CAST" && VALUE_TYPES.test(return_type?.id ?? "");
+}
+
 /** Returns the outputs of an operator that passes on the columns of its children, or undefined for any other. */
 function passedOutputs(
   { type, expressions = [], join_type: join = "" }: Operator,
@@ -174,8 +198,10 @@ function passedOutputs(
   if (join === "MARK") return extended(left, 1);
   if (/^RIGHT_(SEMI|ANTI)$/.test(join) || /_CTE$/.test(type)) return right;
   if (/_JOIN$|CROSS_PRODUCT/.test(type)) return joined(left, right);
-  if (!/^LOGICAL_(UNION|INTERSECT|EXCEPT)$/.test(type)) return undefined;
-  return { ...left, columns: left.columns.map((_, at) => sides.find(({ columns }) => columns[at])?.columns[at]) };
+  if (!SET_OPERATION.test(type)) return undefined;
+  const marksAt = (_: unknown, at: number) => [...new Set(sides.flatMap(({ columns }) => columns[at] ?? []))];
+  const length = Math.max(...sides.map(({ columns }) => columns.length));
+  return { columns: Array.from({ length }, marksAt), isComplete: sides.some(({ isComplete }) => isComplete) };
 }
 
 /** The positions of the right side are unknown unless the left side is complete. */
@@ -184,7 +210,7 @@ function joined(left: Outputs, right: Outputs): Outputs {
 }
 
 function unmarked(width: number): Outputs {
-  return { columns: Array.from({ length: width }), isComplete: true };
+  return { columns: Array.from({ length: width }, () => []), isComplete: true };
 }
 
 function extended(outputs: Outputs, width: number): Outputs {

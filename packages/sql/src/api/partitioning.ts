@@ -36,6 +36,7 @@ export async function partitioned(input: Frame, partitioning: Partitioning, buil
     label: "the result of repartition",
     mayVary: true,
     rows: () => builder.planner.rowsOf(input),
+    input,
     whole: "it calls repartition",
     scan: async () => ({
       source: { kind: "repartition", plan: await builder.planner.logicalPlan(input), count, keys, coalesces },

@@ -8,6 +8,8 @@ import { BoundQuery } from "./bound-query.js";
 import type { QueryNode, StoredFrame } from "./query-builder.js";
 import { bindWrittenColumns } from "./written-columns.js";
 
+const REPORTS_TYPES = /^(dtypes|schema|printSchema)$/;
+
 export class Cache {
   readonly level: StorageLevel;
   readonly #node: QueryNode;
@@ -21,9 +23,12 @@ export class Cache {
 
   /** Returns the cached table, and computes it first unless the action only plans. */
   async table(action: Action): Promise<StoredFrame | undefined> {
-    if (this.#filled !== undefined || action.isDryRun) return this.#filled?.stored;
+    // A plan without the cache would give a query the file's text where the cache has converted values, and so other types.
+    const decidesTypes = action.textColumns.size > 0 && REPORTS_TYPES.test(action.site.operator);
+    if (this.#filled !== undefined || (action.isDryRun && !decidesTypes)) return this.#filled?.stored;
     const isOwn = this.#filling === undefined;
-    this.#filling ??= this.#fill(action).finally(() => {
+    // What is cached must not depend on the query that happens to read it first.
+    this.#filling ??= this.#fill({ ...action, isDryRun: false, textColumns: new Set() }).finally(() => {
       this.#filling = undefined;
     });
     try {
@@ -55,7 +60,7 @@ export class Cache {
       async (builder) => BoundQuery.ofFrame(builder, await builder.resolve(this.#node, false)),
     );
     const columns = (await query.tableColumns()).map((column, index) => {
-      const written = marks[index]?.written;
+      const written = marks[index]?.[0]?.written;
       return written === undefined ? column : { ...column, written };
     });
     const { rdd, partitions } = await query.pieces();

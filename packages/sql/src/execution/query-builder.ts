@@ -147,7 +147,7 @@ export class QueryBuilder {
     if (!isPlannedApart || this.action.isDryRun)
       return { kind: "shared", input: frame, name: `${GENERATED_PREFIX}shared_${this.#sharedCount++}_`, columns };
     return this.storedFrame({
-      table: { ...(await this.#store(frame)), rows: () => this.planner.rowsOf(frame) },
+      table: { ...(await this.#store(frame)), rows: () => this.planner.rowsOf(frame), input: frame },
       columns,
     });
   }

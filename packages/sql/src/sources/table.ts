@@ -87,6 +87,8 @@ export interface Table {
   readonly mayVary?: boolean;
   /** Set if it holds the result of a query. By default, the order of its rows and all of its columns are fixed. */
   readonly rows?: () => Promise<StoredRows>;
+  /** Set if it has the rows and the columns of an earlier `Frame` of the same query, a type of a higher layer. */
+  readonly input?: object;
   /** The RDD that the rows come from, which `durable` compares between runs. */
   readonly origin?: RDD<unknown>;
   /** What else decides the rows of the table's files, such as the options of its reader. */

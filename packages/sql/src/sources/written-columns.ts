@@ -19,7 +19,7 @@ export function withWrittenColumns(listing: Listing, source: string, textKeys: R
   const marked = (column: TableColumn): TableColumn => {
     const { name, written } = column;
     if (written?.format === undefined) return column;
-    if (isText(name)) return { name, type: TEXT, written: { doubt: USED_AS_TEXT } };
+    if (isText(name)) return { name, type: TEXT, written: { doubt: USED_AS_TEXT, inferredType: column.type } };
     return { ...column, written: { ...written, key: `${source}\0${name}` } };
   };
   const findings = { ...layout.findings, formats: layout.findings.formats.filter(([name]) => !isText(name)) };

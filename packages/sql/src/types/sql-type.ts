@@ -62,6 +62,8 @@ export interface Written {
   readonly doubt?: string;
   /** Set if the format is only one of two readings, so that no query may read the values. It names the remedy. */
   readonly twoReadings?: string | undefined;
+  /** Set if it is text only because a query uses it as text. */
+  readonly inferredType?: SqlType;
   /** Identifies the column among the files that an action reads. */
   readonly key?: string;
 }
