@@ -31,7 +31,7 @@ export { type CsvRecord, csvRecords, hasFieldCount, isBlankLine, type Quoting } 
 /** @internal */
 export { csvStart, FORMULA_START } from "./csv/csv-writer.js";
 /** @internal */
-export { dateFormatsOf, hasTime } from "./csv/date-formats.js";
+export { advisedFormatsOf, dateFormatsOf, hasTime } from "./csv/date-formats.js";
 /** @internal */
 export {
   type CsvDescription,

@@ -13,7 +13,7 @@ export function layoutOfRecords({ pathColumn }: ReadSettings) {
       return { ...model, ranges, shownPaths: pathColumn === undefined ? undefined : new Map(ranges.map(shownPath)) };
     },
     settledIn({ reference, findings }: InputPartition) {
-      const formats = { formats: findings?.formats, isSepFound: findings?.isSepFound };
+      const formats = { formats: findings?.formats, sep: findings?.sep };
       // A single file has no reference, and gets the rows that it has as the reference of others.
       const alone = reference && ([reference.path, formats] as const);
       return { settled: { ...formats, columns: reference?.columns }, alone };

@@ -526,7 +526,11 @@ async function planPartitions(
         createSource(context, [files], find.bind(undefined, { format, csv }), { name: "readColumns" }),
       )
     : [];
-  const model = { ranges: [], reference, ...((findings.formats.length > 0 || findings.isSepFound) && { findings }) };
+  const model = {
+    ranges: [],
+    reference,
+    ...((findings.formats.length > 0 || findings.sep !== undefined) && { findings }),
+  };
   const { splitOf } = layoutOfRecords(settings);
   const partitionsOf = (some: readonly FileRange[]) => pack(some, files, packedMin).map((each) => splitOf(each, model));
   return {

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { coalesce, SqlSession, tryToDate } from "volley/sql";
+import { coalesce, col, lit, max, nullif, SqlSession, tryToDate, when } from "volley/sql";
 import { fileSource, memorySink, readStream } from "volley/streaming";
 import { sharedContext } from "volley/testing";
 import { z } from "zod";
@@ -36,6 +36,26 @@ describe("a number with three digits after its mark", () => {
     const schema = z.object({ n: z.number() });
     for (const read of [...readers(path, { schema }), () => session.read.csv(path).collect()])
       await expect(read()).rejects.toThrow("two ways");
+  });
+
+  it.each(["1,659", "1.250 €"])("has two readings between semicolons, as in %s", async (price) => {
+    const path = save(`id;n\n1;${price}\n`);
+    const schema = z.object({ n: z.number() });
+    for (const read of [...readers(path, { schema }), () => session.read.csv(path).collect()])
+      await expect(read()).rejects.toThrow(/two ways. Pass decimal/);
+    for (const read of readers(path, { schema, decimal: "," }))
+      expect(await read()).toEqual([{ n: price === "1,659" ? 1.659 : 1250 }]);
+  });
+
+  it("is not compared with its own file, nor in a column of text", async () => {
+    const path = save('id,n\n1,"1.212,50"\n2,"3,25"\n');
+    for (const read of [
+      ...readers(path, { schema: z.object({ n: z.number() }) }),
+      () => session.read.csv(path).collect(),
+    ])
+      expect(await read()).toMatchObject([{ n: 1212.5 }, { n: 3.25 }]);
+    const text = session.read.csv(save("n;m\n1.200;12,5\n"), { schema: { n: "varchar" } });
+    expect(await text.collect()).toEqual([{ n: "1.200" }]);
   });
 
   it("does not take the mark of an earlier batch of a stream that had another separator", async () => {
@@ -77,6 +97,17 @@ describe("an inferred column that stays text", () => {
     await expect(session.read.csv(path).orderBy("v").collect()).rejects.toThrow(`nullValue: "${nullValue}"`);
     const sorted = session.sql`select id from ${session.read.csv(path, { nullValue })} where v is not null order by v`;
     expect(await sorted.collect()).toEqual([{ id: 1 }, { id: 0 }]);
+  });
+
+  it.each([
+    ["replace", (rows) => rows.replace("-", null)],
+    ["nullif", (rows) => rows.withColumn("v", nullif("v", lit("-")))],
+    ["when", (rows) => rows.withColumn("v", when(col("v").ne("-"), col("v")))],
+    ["several steps", (rows) => rows.replace("-", null).replace("?", null).dropna()],
+  ])("has no maximum after %s has made nulls, until it is cast", async (_, clean) => {
+    const rows = clean(session.read.csv(column(["999.9", "-", "8684.8", "29.85"])));
+    await expect(rows.agg(max("v")).first()).rejects.toThrow('nullValue: "-"');
+    expect(await rows.agg(max(col("v").cast("double")).alias("top")).first()).toEqual({ top: 8684.8 });
   });
 
   it("does not sort dates of which only some have a time", async () => {

@@ -16,7 +16,9 @@ export interface CsvFindings {
   readonly formats: readonly (readonly [name: string, format: ValueFormat])[];
   /** The plain columns that have had a decimal point, although their separator allows a comma. A stream keeps them plain. */
   readonly withPoints?: readonly string[] | undefined;
-  /** Whether the separator of the sampled files had to be found. */
+  /** The separator of the sampled files. It is undefined if no column needed a sample. */
+  readonly sep?: string | undefined;
+  /** Checkpoints of 0.2.0 have this instead of `sep`: whether that separator had to be found. */
   readonly isSepFound?: boolean | undefined;
 }
 

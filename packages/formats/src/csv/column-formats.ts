@@ -1,13 +1,14 @@
 /**
  * Finds how each column of CSV files writes its numbers or dates, from a sample of its values. A column's own spelling decides.
  * If that has two readings, the column has a doubt. `1.250` and `1,234` are English, unless another column shows a decimal comma:
- * between semicolons that settles the file, as Excel writes it, and otherwise it raises a doubt.
+ * between semicolons that settles the file, as Excel writes it, and otherwise it raises a doubt. Semicolons alone raise one for
+ * `1,234` and `1.250 €`, but not for a plain `1.250`.
  */
 
 import { parseIsoDate, showValue } from "volley/internal";
 import { NUMBER_TEXT } from "volley/schema";
 import type { NumberFormat, ValueFormat } from "../base/csv-findings.js";
-import { dateFormatsOf, dateParser, hasTime } from "./date-formats.js";
+import { advisedFormatsOf, dateFormatsOf, dateParser, hasTime } from "./date-formats.js";
 import { CURRENCY, numberParser } from "./number-formats.js";
 
 /** @internal */
@@ -145,7 +146,8 @@ function numberFinding(
   if (isSettled) return withComma;
   const marked = values.filter((value) => /[.,]/.test(value));
   const doubt = `${examples(marked)} can be read in two ways. Pass decimal: "," if a comma is the decimal mark, or decimal: "." if a point is`;
-  if (fits.includes(".")) return hasCommas && marked.length > 0 ? { ...withComma, doubt } : english;
+  const mayHaveComma = hasCommas || (sep === ";" && !isPlain);
+  if (fits.includes(".")) return mayHaveComma && marked.length > 0 ? { ...withComma, doubt } : english;
   if (shows === "," && (sep === ";" || isAmount(column))) return withComma;
   // 12,5 may also be a list, and between commas a mistyped thousand.
   if (!isDeclared) return undefined;
@@ -202,8 +204,7 @@ function dateFinding({ values, formats }: Dates, { dateFormat, timestampFormat }
 /** Returns a line that names the option for the value that an error quotes, if that is a number or a date in some format. @internal */
 export function formatHint(message: string): string {
   const value = /has the value "([^"]*)"/.exec(message)?.[1] ?? "";
-  const inFull = value.replace(/^(\d\d?([ ./-])\w+\2)(\d\d)(?= |$)/, (_, start, _mark, year) => `${start}20${year}`);
-  const dates = dateFormatsOf(inFull).map((full) => JSON.stringify(inFull === value ? full : full.replace("%Y", "%y")));
+  const dates = advisedFormatsOf(value).map((format) => JSON.stringify(format));
   if (dates.length > 0)
     return `\nFor dates in this form, pass ${value.includes(":") ? "timestampFormat" : "dateFormat"}: ${dates.join(" or ")}.`;
   const marks = MARKS.filter((_, at) => ANY_NUMBER[at]?.(value) !== undefined).map((mark) => `decimal: "${mark}"`);

@@ -72,6 +72,15 @@ export function dateFormatsOf(text: string): string[] {
   return formats.filter((format) => hasTime(format) === text.includes(":") && dateParser(format)(text) !== undefined);
 }
 
+/** Like `dateFormatsOf`, but a year may have two digits, and then come first. Readers do not guess these formats. @internal */
+export function advisedFormatsOf(text: string): string[] {
+  const [, start, mark, rest] = /^(\d\d?([ ./-])\w+\2)(\d\d(?: .*)?)$/.exec(text) ?? [];
+  if (start === undefined) return dateFormatsOf(text);
+  const yearLast = dateFormatsOf(`${start}20${rest}`).map((format) => format.replace("%Y", "%y"));
+  const yearFirst = ["%m", "%b"].flatMap((month) => TIMES.map((time) => `%y${mark}${month}${mark}%d${time}`));
+  return [...yearLast, ...yearFirst.filter((format) => dateParser(format)(text) !== undefined)];
+}
+
 /** @internal */
 export function hasTime(format: string): boolean {
   return /%-?[HI]/.test(format);

@@ -76,8 +76,15 @@ export async function sampleCsv(
     });
   });
   // The formats of a stream belong to the separator with which they were first seen.
-  const { isSepFound } = known.formats.length > 0 ? known : description;
-  return { formats, ...(withPoints.size > 0 && { withPoints: [...withPoints] }), ...(isSepFound && { isSepFound }) };
+  const firstSep = known.formats.length > 0 ? sepOfStream(known, description) : sep;
+  return { formats, ...(withPoints.size > 0 && { withPoints: [...withPoints] }), sep: firstSep };
+}
+
+/** If a checkpoint lacks the separator, it is that of the next file, unless only one of them had to be found. */
+function sepOfStream({ sep, isSepFound = false }: CsvFindings, next: CsvDescription): string {
+  if (sep !== undefined) return sep;
+  if (isSepFound === next.isSepFound) return next.quoting.sep;
+  return isSepFound ? ";" : ",";
 }
 
 function hasDecimalPoint(finding: Finding | undefined): boolean {
@@ -179,8 +186,9 @@ export function requireSameDecimal(
   sampled: CsvFindings,
 ): void {
   const hasCommas = sampled.formats.some(([, format]) => typeof format !== "string" && format.decimal === ",");
-  const isSuspect = own.quoting.sep === "," ? hasCommas : own.isSepFound && !hasCommas && !sampled.isSepFound;
-  if (!isSuspect) return;
+  const { sep } = own.quoting;
+  const suggestsOtherMark = hasCommas ? sep !== ";" : own.isSepFound;
+  if (sep === (sampled.sep ?? sep) || !suggestsOtherMark) return;
   const head = text.bytes.first(SAMPLE_BYTES / 2).toString("latin1", own.dataStart);
   const withPoint = hasCommas || /\d,\d/.test(head) ? /(?<![\d.])[1-9]\d{0,2}\.\d{3}(?![\d.])/.exec(head) : null;
   // Without a format of numbers, a comma makes a bad record anyway.

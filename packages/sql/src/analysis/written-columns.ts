@@ -16,6 +16,7 @@ interface Expression extends BoundExpression {
   readonly index?: number;
   readonly children?: readonly Expression[];
   readonly case_checks?: readonly { readonly when_expr: Expression; readonly then_expr: Expression }[];
+  readonly else_expr?: Expression;
   readonly qname?: { readonly path: readonly string[] };
 }
 
@@ -140,7 +141,8 @@ export class UseFinder implements WrittenUses {
   #marksOf(expression: Expression | undefined, input: Outputs): Marks {
     if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0] ?? [];
     if (expression?.alias?.startsWith(MARK)) return this.#marked[Number(expression.alias.slice(MARK.length))] ?? [];
-    return [];
+    const [first = [], ...others] = valuesOfCase(expression).map((value) => this.#marksOf(value, input));
+    return first.filter((column) => others.every((marks) => marks.includes(column)));
   }
 
   /**
@@ -163,6 +165,15 @@ function orderedOperands({ type, qname, children = [] }: Expression): readonly E
   const name = qname?.path.at(-1) ?? "";
   if (ORDERS.test(type) || ORDERING_FUNCTIONS.test(name)) return children;
   return ORDERING_BY.test(name) ? children.slice(1, 2) : [];
+}
+
+/** Returns the branches of a CASE that are not null. If all are one column, the CASE only turns some of its values into null. */
+function valuesOfCase(expression: Expression | undefined): Expression[] {
+  if (expression?.else_expr === undefined || patternOperand(expression) !== undefined) return [];
+  const isNull = ({ type, value, children = [] }: Expression): boolean =>
+    type === "OPERATOR_CAST" ? children.every(isNull) : value?.is_null === true;
+  const { case_checks: checks = [], else_expr: otherwise } = expression;
+  return [...checks.map((check) => check.then_expr), otherwise].filter((branch) => !isNull(branch));
 }
 
 /** Returns the operand of `withPattern` in spark/functions/time.ts. */

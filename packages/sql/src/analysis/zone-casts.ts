@@ -12,7 +12,7 @@ export interface BoundExpression {
   /** A constant has none. */
   readonly return_type?: PlanType;
   readonly children?: readonly BoundExpression[];
-  readonly value?: { readonly value?: unknown };
+  readonly value?: { readonly value?: unknown; readonly is_null?: boolean };
   /** A default cast does not see the settings of the session. */
   readonly function_data?: { readonly is_default_cast?: boolean };
 }

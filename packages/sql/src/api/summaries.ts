@@ -29,7 +29,7 @@ const MAX_PIVOT_VALUES = 1000;
 const EMPTY = `${GENERATED_PREFIX}empty_`;
 
 /** Hides a column from analysis/written-columns.ts, where its order or its text only serves a display. */
-const unchecked = (column: string) => `CASE WHEN TRUE THEN ${column} END`;
+const unchecked = (column: string) => `coalesce(${column}, NULL)`;
 
 /** Runs a query for the distinct values of a column, and returns them in ascending order. */
 export async function findPivot(source: QueryNode, column: string, { action }: QueryBuilder): Promise<Pivot> {

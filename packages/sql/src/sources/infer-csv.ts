@@ -13,6 +13,7 @@ import {
   isBlankLine,
   isPartFile,
   layoutAdvice,
+  NO_FINDINGS,
   nullTexts,
   type ValueFormat,
   valueParser,
@@ -55,13 +56,12 @@ export async function inferCsvColumns(
   action: Action,
 ): Promise<{ columns: TableColumn[]; findings: CsvFindings }> {
   const { sampled, firstLayout, areParts, numWholeFiles } = await sampleColumns(samples, settings);
-  const isSepFound = firstLayout.isSepFound;
-  if (settings.keepsText)
-    return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: { formats: [], isSepFound } };
+  const { sep } = firstLayout.quoting;
+  if (settings.keepsText) return { columns: sampled.map(({ name }) => ({ name, type: TEXT })), findings: NO_FINDINGS };
   // Programs write plain numbers and ISO 8601, and Spark infers only those. Any other value is then text.
   const isPlain = areParts || settings.isChain;
   const candidates = isPlain && settings.options.decimal === undefined ? [] : sampled;
-  const found = findFormats(candidates, firstLayout.quoting.sep, settings.options);
+  const found = findFormats(candidates, sep, settings.options);
   const columns: TableColumn[] = [];
   const formats: [string, ValueFormat][] = [];
   for (const each of sampled) {
@@ -79,7 +79,7 @@ export async function inferCsvColumns(
       "SCHEMA_GUESSED",
       `read.csv reads the columns ${showValue(empty)} as text, because they are empty in the first records. ${CAST_ADVICE}`,
     );
-  return { columns, findings: { formats, isSepFound } };
+  return { columns, findings: { formats, sep } };
 }
 
 async function sampleColumns(samples: AsyncIterable<Sample<CsvDescription>>, settings: CsvInference) {

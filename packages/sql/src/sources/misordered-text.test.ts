@@ -23,6 +23,8 @@ it.each([
   [["10", "9", "unknown", "other"], undefined],
   [["12/30/23", "1/15/24"], 'dateFormat: "%m/%d/%y"'],
   [["01/02/24", "02/01/23"], 'dateFormat: "%d/%m/%y" or dateFormat: "%m/%d/%y"'],
+  [["20-02-28", "20-02-29", "20-03-01"], 'Pass dateFormat: "%d-%m-%y" or dateFormat: "%y-%m-%d"'],
+  [["30.09.24 08:15", "01.10.24 09:00"], 'timestampFormat: "%d.%m.%y %H:%M" or timestampFormat: "%y.%m.%d %H:%M"'],
   [["30-Sep-23", "01-Oct-23"], 'dateFormat: "%d-%b-%y"'],
   [["2024-01-05", "9/30/2023", "soon"], '"soon" is not a date'],
   [["01/02/24", "01/15/24", "02/01/24"], undefined],

@@ -1,6 +1,6 @@
 /** Notices an inferred column that stays text, although most of it is numbers or dates that sort in another order. */
 
-import { dateFormatsOf, hasTime, type ValueFormat, valueParser } from "volley/formats";
+import { advisedFormatsOf, dateFormatsOf, hasTime, type ValueFormat, valueParser } from "volley/formats";
 import { parseIsoDate, showValue } from "volley/internal";
 
 /** A number with a unit, such as 12% or 3 kg. */
@@ -60,9 +60,7 @@ export function misorderedText(cells: readonly string[], nulls: readonly string[
   if (placeholder !== undefined) return `${showValue(placeholder)} is not a date, and ${dates.order}. ${ifMissing}`;
   if (dates.unread !== undefined)
     return `${showValue(dates.unread)} is not a date, and ${dates.order}. Convert the others with tryToDate`;
-  const common = [...new Set([...dateFormatsOf(filled[0] ?? ""), ...formats.map(({ format }) => format)])].filter(
-    (format) => fitsAll(format, filled),
-  );
+  const common = advisedFormatsOf(filled[0] ?? "").filter((format) => fitsAll(format, filled));
   if (common.length === 0)
     return `its dates have no common format, and ${dates.order}. Convert them with tryToDate for each format, and coalesce`;
   const options = common.map((format) => `${hasTime(format) ? "timestampFormat" : "dateFormat"}: "${format}"`);
