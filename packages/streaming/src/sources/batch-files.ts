@@ -178,7 +178,7 @@ export class BatchFiles {
     if (await needsNewListing(attempt, lost, lost.length > 0 ? listing : []))
       return this.#select(files, onMissing, attempt + 1);
     const outside = lost.length > 0 ? await listOutside(context, this.#settings) : [];
-    for (const { file } of (await findMoved(this.#query, outside, lost)).values())
+    for (const { file } of (await findMoved(this.#query, outside, lost, pathToFile)).values())
       refuseLinesOutside(this.#query, this.#settings, file);
     // `copytruncate` loses the lines that are written after its copy, so the copy may have only a part of the batch.
     for (const read of lost.filter(({ continues }) => continues !== undefined)) {

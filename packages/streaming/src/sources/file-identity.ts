@@ -46,6 +46,10 @@ export function isUntouched(file: InputFile, read: ReadFile): boolean {
   return read.version === versionOf(file) && read.inodeStamp === file.inodeStamp;
 }
 
+export function inodeNumber({ inodeStamp }: Pick<InputFile, "inodeStamp"> = {}): string | undefined {
+  return inodeStamp?.slice(0, inodeStamp.indexOf("-"));
+}
+
 /** Returns the time at which a file that was read had been modified, in epoch milliseconds. */
 export function modifiedMsOf({ version }: ReadFile): number {
   return Number(version.split(" ").at(-1));

@@ -1,6 +1,6 @@
 /** Lists the files of a `fileSource`. */
 
-import { stat } from "node:fs/promises";
+import { lstat, realpath, stat } from "node:fs/promises";
 import {
   type EncodingOptions,
   type FileFormat,
@@ -10,7 +10,8 @@ import {
   VolleyError,
 } from "volley";
 import { fileSystem, type InputFile } from "volley/extend";
-import { canonicalEncoding, singleByteDecoder, supportedCodecOf } from "volley/internal";
+import { canonicalEncoding, singleByteDecoder, supportedCodecOf, systemPath } from "volley/internal";
+import { inodeNumber } from "./file-identity.js";
 import { locationOf, type ReaderContext } from "./source.js";
 
 export interface FileSettings {
@@ -39,16 +40,35 @@ export async function listDirectory(
   onSkipped?: (path: string) => void,
 ): Promise<InputFile[]> {
   try {
-    return await fileSystem(context).listFiles(path, {
+    const files = await fileSystem(context).listFiles(path, {
       subdirectories: format === undefined ? "skip" : "onlyPartitions",
       includeHidden: readerOptions.includeHidden,
       isStream: true,
       onSkipped,
     });
+    return await withoutLinks(files);
   } catch (error) {
     if (mayBeMissing && VolleyError.is(error, "FILE_NOT_FOUND")) return [];
     throw error;
   }
+}
+
+/** Leaves out the symbolic links whose targets are listed, such as the `current.log` of pino-roll. */
+async function withoutLinks(files: readonly InputFile[]): Promise<InputFile[]> {
+  const describe = async (file: InputFile) => {
+    const path = systemPath(file.path);
+    // A file that has gone since the listing is left to the next one.
+    const [own, target] = await Promise.all([lstat(path), realpath(path)]).catch(() => []);
+    return { file, isLink: own?.isSymbolicLink() === true, target };
+  };
+  const links = new Set<InputFile>();
+  for (const [inode, alike] of Map.groupBy(files, (file) => inodeNumber(file))) {
+    if (inode === undefined || alike.length === 1) continue;
+    const described = await Promise.all(alike.map(describe));
+    const listed = new Set(described.flatMap(({ isLink, target }) => (isLink ? [] : target)));
+    for (const { file, isLink, target } of described) if (isLink && listed.has(target)) links.add(file);
+  }
+  return files.filter((file) => !links.has(file));
 }
 
 /** Returns the local files that the source does not match, in the directories of its pattern or of its only file. */

@@ -3,7 +3,7 @@
 import { stat } from "node:fs/promises";
 import type { InputFile } from "volley/extend";
 import { systemPath } from "volley/internal";
-import { identify, isUntouched, modifiedMsOf, type ReadFile, type Rest, sizeOf } from "./file-identity.js";
+import { identify, inodeNumber, isUntouched, modifiedMsOf, type ReadFile, type Rest, sizeOf } from "./file-identity.js";
 import { findRest, hasGrown } from "./grown-files.js";
 import { formerNames, withoutCompression } from "./rotated-names.js";
 import type { ReaderContext } from "./source.js";
@@ -21,12 +21,16 @@ const LISTINGS_MAX = 10;
 
 /**
  * Returns the listed file of each read one that has left its place. It has the same inode and start, or else a rotated name
- * and all the bytes that were read. Of two of `files` with one path, the later one describes that path.
+ * and all the bytes that were read. If a log was replaced under its own name, a compressed file may have any name, as winston's
+ * `app1.log.gz` does. Of two of `files` with one path, the later one describes that path.
+ *
+ * @param inside the source's own files, if `listing` has those outside its pattern
  */
 export async function findMoved(
   query: ReaderContext,
   listing: readonly InputFile[],
   files: readonly ReadFile[],
+  inside?: ReadonlyMap<string, InputFile>,
 ): Promise<Map<ReadFile, Move>> {
   const pathToFile = new Map(listing.map((file) => [file.path, file]));
   const present = files.filter((read) => read.inode !== undefined && !read.isRenamed);
@@ -38,9 +42,14 @@ export async function findMoved(
     const isBeingCompressed = file.codec !== undefined && pathToFile.has(withoutCompression(file.path));
     return !(read && isUntouched(file, read)) && !renamed.has(file) && !isBeingCompressed;
   });
+  const changed = present.filter((read) => {
+    const file = (inside ?? pathToFile).get(read.path);
+    return file !== undefined && file.codec === undefined && !isUntouched(file, read);
+  });
   // Logs may begin alike. The first to be rotated is the oldest or has the highest number, and the longest match is the best.
   for (const file of unknown.reverse().sort(byAge)) {
-    const candidates = formerNames(file.path).flatMap((name) => pathToReads.get(name) ?? []);
+    const named = formerNames(file.path).flatMap((name) => pathToReads.get(name) ?? []);
+    const candidates = file.codec === undefined ? named : [...new Set([...named, ...changed])];
     if (candidates.length === 0 || (await isInPlace(file, pathToReads.get(file.path)?.at(-1)))) continue;
     for (const read of candidates.sort((a, b) => sizeOf(b.unread ?? b) - sizeOf(a.unread ?? a))) {
       const isTooOld = file.codec !== undefined && (file.modifiedMs ?? 0) < modifiedMsOf(read) - TIME_TOLERANCE_MS;
@@ -101,10 +110,6 @@ async function findRenamed(pathToFile: ReadonlyMap<string, InputFile>, files: re
     if (read !== undefined && (await isRenamed(file, read))) renamed.set(read, { file });
   }
   return renamed;
-}
-
-function inodeNumber({ inodeStamp }: Pick<InputFile, "inodeStamp"> = {}): string | undefined {
-  return inodeStamp?.slice(0, inodeStamp.indexOf("-"));
 }
 
 async function isRenamed(file: InputFile, read: ReadFile): Promise<boolean> {

@@ -1,6 +1,7 @@
 /**
  * Knows which bytes a `fileSource` has read, and tells from a listing which are unread. A file continues one that was read
- * if it begins with all of its bytes, and has its path, its inode or a rotated form of its name.
+ * if it begins with all of its bytes, and has its path, its inode or a rotated form of its name, or is the compressed
+ * form of a log that has been replaced.
  *
  * What a poll finds out is logged only with the next batch. So a query that restarts must be able to find it out again.
  *
@@ -170,7 +171,7 @@ export class SeenFiles {
       if (!(await isInPlace(listing.get(read.path), read))) lost.push(read);
     }
     const outside = lost.length > 0 ? await listOutside(this.#query.context, this.#settings) : [];
-    const movesOut = await findMoved(this.#query, outside, lost);
+    const movesOut = await findMoved(this.#query, outside, lost, listing);
     await this.#noteMoves(new Map([...moves, ...movesOut]));
     this.#outside = outside.filter(({ path }) => this.#pathToRead.has(path));
     // A program may write to its renamed log for a while, so every poll looks at these files.
@@ -186,10 +187,10 @@ export class SeenFiles {
   }
 
   async #noteMoves(moves: ReadonlyMap<ReadFile, Move>): Promise<void> {
-    for (const [read, { file }] of moves) {
+    for (const [read, { file, rest }] of moves) {
       if (this.#pathToRead.get(read.path) !== read) continue;
       // The log that follows a rotation is new, even if it begins alike. An editor, which renames to `a.txt~`, continues its file.
-      const isRotated = formerNames(file.path).includes(read.path);
+      const isRotated = rest !== undefined || formerNames(file.path).includes(read.path);
       this.#note({ ...(isRotated ? { path: read.path, version: "" } : read), isRenamed: true });
     }
     for (const [read, { file, rest }] of moves)
