@@ -16,7 +16,7 @@ export function layoutOfRecords({ pathColumn }: ReadSettings) {
       const formats = { formats: findings?.formats, sep: findings?.sep };
       // A single file has no reference, and gets the rows that it has as the reference of others.
       const alone = reference && ([reference.path, formats] as const);
-      return { settled: { ...formats, columns: reference?.columns }, alone };
+      return { settled: { ...formats, columns: reference?.columns, later: reference?.later }, alone };
     },
   };
 }

@@ -523,7 +523,9 @@ async function planPartitions(
   const find = setsFilesAside && format === "csv" ? findUsualHeader : findReference;
   const [reference] = comparesFiles
     ? await planner.collect(
-        createSource(context, [files], find.bind(undefined, { format, csv }), { name: "readColumns" }),
+        createSource(context, [files], find.bind(undefined, { format, csv, type, columns: settings.columns }), {
+          name: "readColumns",
+        }),
       )
     : [];
   const model = {

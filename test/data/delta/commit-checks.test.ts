@@ -266,6 +266,17 @@ it("a restore does not bring back an invariant, or another column mapping", asyn
   await expect(tableAt(path).restore({ version: 0 })).rejects.toThrow("column mapping has changed");
 });
 
+it("a restore does not bring back the files of a feature that has been dropped", async () => {
+  const path = await newTable();
+  const features = ["deletionVectors"];
+  writeCommit(path, 2, [
+    { protocol: { minReaderVersion: 3, minWriterVersion: 7, readerFeatures: features, writerFeatures: features } },
+  ]);
+  writeCommit(path, 3, [{ protocol: { minReaderVersion: 1, minWriterVersion: 2 } }]);
+  await expect(tableAt(path).restore({ version: 2 })).rejects.toThrow("the feature deletionVectors");
+  expect(await tableAt(path).restore({ version: 0 })).toEqual({ version: 4 });
+});
+
 it("a merge searches again after a conflict, unless its source reads the table", async () => {
   const path = await newTable();
   const named = await SqlSession.create(vc, { tables: { t: path } });

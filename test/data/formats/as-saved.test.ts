@@ -198,6 +198,28 @@ it("gives a text function the file's text, and the other columns their types", a
   expect(String(log.mock.calls[0])).toMatch(/2024-10-15 \| -250.25/);
 });
 
+it("reads a declared timestamp in autumn's repeated hour as the first instant", async () => {
+  const zoned = await F.SqlSession.create(shared.vc, { timeZone: "Europe/Brussels" });
+  const times = ["2025-10-26 02:30:00", "2025-10-26 02:30:00+01:00", "2025-10-26T03:30", "2025-03-30 02:30:00"];
+  const rows = ["10-26T00:30", "10-26T01:30", "10-26T02:30", "03-30T01:30"].map((time) => ({
+    at: new Date(`2025-${time}Z`),
+  }));
+  const schema = "at timestamp";
+  const csv = save(`at\n${times.join("\n")}\n`);
+  const json = save(times.map((at) => JSON.stringify({ at, all: [{ at }] })).join("\n"), "a.json");
+  for (const frame of [
+    zoned.read.csv(csv, { schema }),
+    zoned.read.csv(csv, { schema: z.object({ at: z.date() }) }),
+    zoned.read.json(json, { schema }),
+  ])
+    expect(await frame.collect()).toEqual(rows);
+  expect(await zoned.read.json(json, { schema: "`all` array<struct<at: timestamp>>" }).collect()).toEqual(
+    rows.map((row) => ({ all: [row] })),
+  );
+  const formatted = zoned.read.csv(save("at\n26.10.2025 02:30\n"), { schema, timestampFormat: "%d.%m.%Y %H:%M" });
+  expect(await formatted.first()).toEqual(rows[0]);
+});
+
 it("refuses a row of totals, and footer says what it is", async () => {
   const path = save("city;amount\r\nBonn;1,5\r\nGraz;2,25\r\n;\r\nTotal;3,75\r\n;\r\n");
   const split = (options = {}) => shared.vc.csvFile(path, { ...options, minPartitions: 9 });
@@ -242,7 +264,7 @@ describe("text", () => {
       async (options = {}) => (await session.read.text(path, options).collect()).map(({ value }) => value),
       (options = {}) => streamed(dirname(path), { format: undefined, ...options }),
     ]) {
-      await expect(read()).rejects.toThrow(/encoding.*invalidBytes: "replace"/);
+      await expect(read()).rejects.toThrow(/encoding.*all files.*binaryFiles.*invalidBytes: "replace"/);
       expect([await read({ encoding: "windows-1252" }), await read({ invalidBytes: "replace" })]).toEqual([
         ["Müller"],
         ["M\ufffdller"],
@@ -263,6 +285,15 @@ describe("what Volley writes", () => {
       await write(path, { singleFile: true });
       expect([await shared.vc.csvFile(path).collect(), await session.read.csv(path).collect()]).toEqual([[row], [row]]);
     }
+  });
+
+  it.each(["a.csv.zip", "a.XLSX", "a.tar.gz", "a.parquet", "a.csv.xz"])("is not named %s", async (name) => {
+    const directory = temporaryDirectory();
+    for (const write of writers([{ a: 1 }]))
+      await expect(write(join(directory, name), { singleFile: true })).rejects.toThrow(
+        /names a .* (does not|cannot) write/,
+      );
+    expect(readdirSync(directory)).toEqual([]);
   });
 
   it("may be partitioned by a column that is named *", async () => {

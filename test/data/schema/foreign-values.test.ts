@@ -33,6 +33,20 @@ it("a DataFrame refuses a decimal of over 38 digits, unless it is declared or no
   expect(await tokens.collect()).toEqual([{ token: "100000000000000000001" }, { token: "100000000000000000002" }]);
 });
 
+it("durations are compared between later files, if the first has none", async () => {
+  const first = newPath();
+  await vc.parallelize([{ id: 0n }]).saveAsParquetFile(first, { singleFile: true });
+  const paths = [first, pyarrowFile("durations-us"), pyarrowFile("durations-ns")];
+  const schema = z.object({ took: z.bigint().optional() });
+  await expectError("INVALID_DATA", vc.parquetFile(paths, { schema }).collect(), '"took" counts time in');
+  await expectError(
+    "FILE_DAMAGED",
+    session.read.parquet(paths, { mergeSchema: true }).collect(),
+    '"took" counts time in',
+  );
+  expect(await vc.parquetFile(paths.slice(0, 2), { schema }).count()).toBe(2);
+});
+
 it("durations of different units are refused, unless they are not read", async () => {
   const paths = [pyarrowFile("durations-us"), pyarrowFile("durations-ns")];
   await expectError("INVALID_DATA", vc.parquetFile(paths).collect(), '"took" counts time in');

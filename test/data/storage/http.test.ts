@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { inspect } from "node:util";
-import { gunzipSync, gzipSync } from "node:zlib";
+import { brotliCompressSync, gunzipSync, gzipSync } from "node:zlib";
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { TaskContext, VolleyContext } from "volley";
 import { fileSystem } from "volley/extend";
@@ -37,6 +37,12 @@ const server = createServer(({ url = "", headers }, response) => {
       response.destroy(),
     );
   }
+  if (kind === "half") {
+    const whole = (query === "br" ? brotliCompressSync : gzipSync)(body);
+    return void response.writeHead(200, { "content-encoding": query }).end(whole.subarray(0, whole.length >> 1));
+  }
+  if (kind === "private" && name === "b.txt.gz")
+    return void response.writeHead(200, { "content-encoding": "gzip" }).end(body);
   if (kind === "transcoded")
     return void response.writeHead(200, { "x-goog-stored-content-encoding": "gzip" }).end(gunzipSync(body));
   if (kind === "encoded" || kind === "encodedAgain")
@@ -96,6 +102,18 @@ it("downloads the file once for each task if the server starts to ignore ranges"
 
 it.each(["encoded", "transcoded", "encodedAgain"])("decompresses a .gz file once if it is %s", async (kind) => {
   expect(await vc.textFile(`http://${host}/${kind}/b.txt.gz`).collect()).toEqual(["x", "y"]);
+});
+
+it.each(["gzip", "br"])("refuses a body that is cut short inside its %s encoding", async (encoding) => {
+  files.set("short.txt", TEXT.subarray(0, 50_000));
+  const url = `http://${host}/half/short.txt?${encoding}`;
+  // Once `fetch` fails here, encoded-body.ts is no longer needed.
+  expect((await (await fetch(url)).text()).length).toBeLessThan(40_000);
+  await expect(vc.textFile(url).count()).rejects.toThrow("cut short");
+});
+
+it("sends the password and the query for an encoded body", async () => {
+  expect(await vc.textFile(`http://me:hush@${host}/private/b.txt.gz?token=hush`).collect()).toEqual(["x", "y"]);
 });
 
 it("reads compressed and empty files, and retries temporary failures", async () => {

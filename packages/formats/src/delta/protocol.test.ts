@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mapsColumns, requireReadable } from "./protocol.js";
+import { droppedFeature, mapsColumns, requireReadable } from "./protocol.js";
 
 it("reads up to version 3, with known features", () => {
   expect(() =>
@@ -18,4 +18,15 @@ it("maps columns by version or by feature", () => {
     true,
     true,
   ]);
+});
+
+it.each([
+  [["deletionVectors", "invariants"], { minWriterVersion: 7, writerFeatures: ["invariants"] }, "deletionVectors"],
+  [["invariants", "typeWidening"], { minWriterVersion: 2 }, "typeWidening"],
+  [["invariants", "changeDataFeed"], { minWriterVersion: 4 }, undefined],
+  [["changeDataFeed"], { minWriterVersion: 3 }, "changeDataFeed"],
+  [["invariants"], { minWriterVersion: 7, writerFeatures: ["invariants", "deletionVectors"] }, undefined],
+  [undefined, { minWriterVersion: 7, writerFeatures: [] }, undefined],
+])("of the features %j, the protocol %j has dropped %s", (writerFeatures, current, dropped) => {
+  expect(droppedFeature({ writerFeatures }, current)).toBe(dropped);
 });

@@ -39,6 +39,26 @@ export function requireReadable(table: string, { minReaderVersion, readerFeature
   );
 }
 
+/** What each writer version adds, from 2 to 6. Those protocols have no list of features. */
+const LEGACY_FEATURES = [
+  ["appendOnly", "invariants"],
+  ["checkConstraints"],
+  ["changeDataFeed", "generatedColumns"],
+  ["columnMapping"],
+  ["identityColumns"],
+];
+
+/** Returns a feature that the protocol `old` lists, and that a table with the protocol `current` no longer has. */
+export function droppedFeature(old: Protocol, current: Protocol): string | undefined {
+  const listed = ({ readerFeatures, writerFeatures }: Protocol) => [
+    ...(readerFeatures ?? []),
+    ...(writerFeatures ?? []),
+  ];
+  const implied = current.writerFeatures ? [] : LEGACY_FEATURES.slice(0, (current.minWriterVersion ?? 1) - 1).flat();
+  const kept = [...listed(current), ...implied, ...(mapsColumns(current) ? ["columnMapping"] : [])];
+  return listed(old).find((feature) => !kept.includes(feature));
+}
+
 /**
  * Whether writers honor the property `delta.columnMapping.mode`. Some versions of Delta list the feature only for writers
  * when they upgrade a protocol.

@@ -6,6 +6,7 @@ import { redefineDelta } from "./commit.js";
 import { listOfAdds } from "./file-list.js";
 import type { FileAction } from "./log-actions.js";
 import { openDelta } from "./open-delta.js";
+import { droppedFeature } from "./protocol.js";
 import { readStateAsOf, snapshotOf } from "./snapshot.js";
 import { accessOf, defineTable, mappingMode, vectorId } from "./table-log.js";
 import { newConstraint, withProperties } from "./table-properties.js";
@@ -25,6 +26,12 @@ export async function restoreDelta(call: DeltaCall, asOf: DeltaLogOptions): Prom
       `cannot restore version ${old.version} of ${table.path}, because its column mapping has changed since. ` +
         "Overwrite the table from a copy of that version",
       { details: { path: table.path } },
+    );
+  const dropped = droppedFeature(old.protocol, current.protocol);
+  if (dropped !== undefined)
+    throw cannotChange(
+      table.path,
+      `version ${old.version} has the feature ${dropped}, which has been dropped since. Overwrite the table from a copy of that version`,
     );
   const constraint = newConstraint(current, old);
   if (constraint !== undefined)

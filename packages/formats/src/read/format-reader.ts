@@ -48,6 +48,8 @@ export interface InlineReader<R> {
 export interface ReferenceColumns {
   readonly path: string;
   readonly columns: readonly ColumnInfo[];
+  /** The later files that are the first to give a column its units, each with those columns. */
+  readonly later?: readonly ReferenceColumns[];
 }
 
 /** The options that determine the fields of the rows. */

@@ -5,7 +5,7 @@ import type { InputFile } from "volley/extend";
 import { nearestName, warnOnce } from "volley/internal";
 import { converterTo, type StructType, UNKNOWN_TYPE, type ValueType } from "volley/schema";
 import { checkReplacedValue, warnOfReplacedColumns } from "./directory-columns.js";
-import type { Column, ColumnInfo, ReadContext, ReferenceColumns } from "./format-reader.js";
+import type { Column, ColumnInfo, ReadContext, ReferenceColumns, RowOptions } from "./format-reader.js";
 
 const LISTED_NAMES_MAX = 20;
 
@@ -23,12 +23,8 @@ export function selectColumns<R>(
   if (reference !== undefined) {
     if (type?.kind === "struct") requireCompatibleColumns(path, stored, reference, type);
     else requireSameColumns(path, stored, reference, columns);
-    requireSameUnits(
-      path,
-      stored,
-      reference,
-      type?.kind === "struct" && type.otherFields === undefined ? type.fields.map(({ name }) => name) : columns,
-    );
+    for (const each of [reference, ...(reference.later ?? [])])
+      requireSameUnits(path, stored, each, readNames({ type, columns }));
   }
   warnOfReplacedColumns(
     file,
@@ -51,6 +47,11 @@ export function selectColumns<R>(
   return [...fields, ...others.map(({ name }) => ({ name, type: UNKNOWN_TYPE }))]
     .filter((field) => field.type.isOptional !== true || availableNames.has(field.name))
     .map((field) => ({ column: findColumn(field.name), type: field.type }));
+}
+
+/** Returns undefined if all columns are read. */
+export function readNames({ type, columns }: Partial<RowOptions>): readonly string[] | undefined {
+  return type?.kind === "struct" && type.otherFields === undefined ? type.fields.map(({ name }) => name) : columns;
 }
 
 /** A missing field that is not optional is an error. An optional one would just lose the values of its column. */

@@ -54,6 +54,11 @@ const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
 
+/** Programs open a file with such a name only in that format. */
+const BINARY_FORMAT =
+  /\.(zip|7z|rar|tar|tgz|tbz2|txz|xls[xmb]?|ods|docx?|pdf|sqlite|avro|orc|parquet|arrow|feather)(?:\.gz)?$/i;
+const OTHER_COMPRESSION = /\.(?:gzip|bgz|bz2|bzip2|zstd?|br|deflate|xz|lzma|lz4|lzo|lzf|snappy|sz)$/i;
+
 /** Takes the place of the layout, if the task must find that. */
 interface PendingLayout {
   readonly known: KnownColumns;
@@ -147,8 +152,14 @@ export async function trialSave(
 /** Readers tell a compressed text file by its name, so the name decides the compression. */
 function singleFileSettings(settings: SaveSettings, path: string, method: string): SaveSettings {
   if (settings.partitionBy.length > 0) throw invalidOptions(method, "singleFile cannot be combined with partitionBy");
+  const named = BINARY_FORMAT.exec(path)?.[1]?.toLowerCase();
+  if (named !== undefined && named.replace("feather", "arrow") !== settings.format)
+    throw invalidOptions(
+      method,
+      `${path} names a .${named} file, which this save does not write. Use .${settings.format}`,
+    );
   if (settings.format === "parquet") return settings;
-  if (/\.(?:bz2|zst)$/i.test(path))
+  if (OTHER_COMPRESSION.test(path))
     throw invalidOptions(method, `${path} names a compression that Volley cannot write; use .gz`);
   if (/\.gz$/i.test(path)) return { ...settings, compression: "gzip" };
   if (settings.compression !== undefined)

@@ -10,8 +10,9 @@ import { type CsvReadSettings, csvReader } from "../csv/csv-reader.js";
 import { jsonReader } from "../json/json-reader.js";
 import { parquetReader } from "../parquet/parquet-reader.js";
 import { BadRecords } from "../read/bad-records.js";
-import type { FormatReader, ReferenceColumns, RowOptions } from "../read/format-reader.js";
+import type { ColumnInfo, FormatReader, ReferenceColumns, RowOptions } from "../read/format-reader.js";
 import { mapRows, PulledRows, type PullRow } from "../read/pulled-rows.js";
+import { readNames } from "../read/select-columns.js";
 
 export interface FormatSettings {
   readonly format: FileFormat;
@@ -134,12 +135,42 @@ function readWithPath(
 }
 
 /** Returns the columns of the first file that has any, as the task's only row. */
-export function findReference(settings: FormatSettings, files: readonly InputFile[]): ReferenceColumns[] {
-  for (const file of files) {
+export function findReference(
+  settings: FormatSettings & Partial<RowOptions>,
+  files: readonly InputFile[],
+): ReferenceColumns[] {
+  for (const [at, file] of files.entries()) {
     const columns = readerOf(settings).describe?.(file, settings.csv);
-    if (columns !== undefined && columns.length > 0) return [{ path: file.path, columns }];
+    if (columns === undefined || columns.length === 0) continue;
+    const later = settings.format === "csv" ? [] : findLaterUnits(settings, columns, files.slice(at + 1));
+    return [{ path: file.path, columns, ...(later.length > 0 && { later }) }];
   }
   return [];
+}
+
+/** A column that the first file lacks, or has only as nulls, gets its units from the next file that gives it a type. */
+function findLaterUnits(
+  settings: FormatSettings & Partial<RowOptions>,
+  first: readonly ColumnInfo[],
+  files: readonly InputFile[],
+): ReferenceColumns[] {
+  const hasType = ({ type }: ColumnInfo) => !/\bnull\b/.test(type);
+  const open = new Set(readNames(settings) ?? first.map(({ name }) => name));
+  const fields = settings.type?.kind === "struct" ? settings.type.fields : [];
+  for (const { name, type } of fields) if (["string", "boolean", "date"].includes(type.kind)) open.delete(name);
+  for (const [key] of files[0]?.partitionValues ?? []) open.delete(key);
+  for (const { name } of first.filter(hasType)) open.delete(name);
+  const later: ReferenceColumns[] = [];
+  for (const file of files) {
+    if (open.size === 0) break;
+    const typed = (readerOf(settings).describe?.(file, undefined) ?? []).filter(
+      (column) => open.has(column.name) && hasType(column),
+    );
+    for (const { name } of typed) open.delete(name);
+    const columns = typed.filter(({ units }) => units);
+    if (columns.length > 0) later.push({ path: file.path, columns });
+  }
+  return later;
 }
 
 /**

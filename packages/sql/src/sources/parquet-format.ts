@@ -8,7 +8,7 @@ import { type SparkMetadata, sparkMetadataOf } from "../task/legacy-calendar.js"
 import { stageFooter } from "../task/parquet-file.js";
 import { arrowSchemaQuery, DECIMAL_DIGITS_MAX } from "../task/stored-types.js";
 import { int96Query, withInt96Instants } from "../types/parquet-instants.js";
-import type { Field } from "../types/sql-type.js";
+import type { Field, TableColumn } from "../types/sql-type.js";
 import type { FileFormat } from "./file-format.js";
 import { type Inspector, inspect } from "./inspector.js";
 import type { Action } from "./table.js";
@@ -20,11 +20,7 @@ export const PARQUET: FileFormat = {
     const file = files[0]!;
     return inspect(action.settings.timeZone, async (inspector) => {
       const copy = await copyFooter(file, inspector, action);
-      const [arrow] = await inspector.query(arrowSchemaQuery(copy));
-      const units = arrow && durationUnits(String(arrow[1]));
-      const columns = (await storedColumns(copy, inspector)).map((column) =>
-        units?.has(column.name) === true ? { ...column, units: units.get(column.name)?.join(", ") } : column,
-      );
+      const columns = await storedColumns(copy, inspector);
       const [row] = await inspector.query(`SELECT num_rows FROM parquet_file_metadata(${copy})`);
       const rows = Number(row?.[0]);
       const sizes = (await inspector.query(
@@ -74,24 +70,35 @@ export const MERGED_PARQUET: FileFormat = {
   async describe(files, declared, action) {
     const first = await PARQUET.describe(files, declared, action);
     let { columns } = first;
+    const nameToUnits = new Map(columns.flatMap(({ name, units }) => (units === undefined ? [] : [[name, units]])));
     for (let start = 1; start < files.length; start += FOOTER_BATCH) {
       columns = await inspect(action.settings.timeZone, async (inspector) => {
         const copying = files.slice(start, start + FOOTER_BATCH).map((file) => copyFooter(file, inspector, action));
         // The directory of the copies is removed after a failure, so none may still be in progress.
         await Promise.allSettled(copying);
         const selects = new Set([selectNulls(columns)]);
-        for (const copy of await Promise.all(copying)) selects.add(selectNulls(await storedColumns(copy, inspector)));
+        for (const copy of await Promise.all(copying)) {
+          const stored = await storedColumns(copy, inspector);
+          selects.add(selectNulls(stored));
+          for (const { name, units } of stored) if (units !== undefined) nameToUnits.getOrInsert(name, units);
+        }
         return inspector.columnsOf(`(${[...selects].join(" UNION ALL BY NAME ")})`);
       });
     }
-    columns = columns.map((column) => ({ ...first.columns.find(({ name }) => name === column.name), ...column }));
+    columns = columns.map((column) =>
+      nameToUnits.has(column.name) ? { ...column, units: nameToUnits.get(column.name) } : column,
+    );
     return { ...first, columns, layout: { ...first.layout, format: "parquet", mergesSchemas: true } };
   },
 };
 
-async function storedColumns(copy: string, inspector: Inspector): Promise<Field[]> {
+async function storedColumns(copy: string, inspector: Inspector): Promise<TableColumn[]> {
   const columns = await inspector.columnsOf(`read_parquet(${copy}, hive_partitioning = false)`);
-  return withInt96Instants(columns, await inspector.query(int96Query(copy)));
+  const [arrow] = await inspector.query(arrowSchemaQuery(copy));
+  const units = arrow && durationUnits(String(arrow[1]));
+  return withInt96Instants(columns, await inspector.query(int96Query(copy))).map((column) =>
+    units?.has(column.name) === true ? { ...column, units: units.get(column.name)?.join(", ") } : column,
+  );
 }
 
 function selectNulls(columns: readonly Field[]): string {

@@ -1,10 +1,9 @@
 /** Converts between instants, local times and text in the session's time zone. Operands and results are SQL text. */
 
 import { IS_UTC } from "../base/sql-text.js";
+import { firstInstantAt } from "../types/first-instant.js";
 import { ZONE_AFTER_TIME } from "./operand.js";
 import { once } from "./templates.js";
-
-export const MICROSECONDS_PER_DAY = 86_400_000_000;
 
 /** Returns the condition that the text of a timestamp ends in an offset or a zone. */
 export function hasZone(text: string): string {
@@ -20,13 +19,9 @@ export function parseInstant(text: string): string {
     ELSE ${instantAt(`TRY_CAST(${trimmed} AS TIMESTAMP)`)} END`;
 }
 
-/** Returns the instant of a local TIMESTAMP. If the clock shows it twice, Spark takes the first, and DuckDB the second. */
+/** Returns the instant of a local TIMESTAMP. If the clock shows it twice, that is the first. */
 export function instantAt(local: string): string {
-  const inZone = once([local], (time) => {
-    // `hasTimeUnit` would take an interval of 24 hours for one that the user wrote.
-    const byEarlierOffset = `make_timestamptz(epoch_us(CAST(${time} - INTERVAL 1 DAY AS TIMESTAMPTZ)) + ${MICROSECONDS_PER_DAY})`;
-    return `CASE WHEN CAST(${byEarlierOffset} AS TIMESTAMP) = ${time} THEN ${byEarlierOffset} ELSE CAST(${time} AS TIMESTAMPTZ) END`;
-  });
+  const inZone = once([local], firstInstantAt);
   return `CASE WHEN ${IS_UTC} THEN make_timestamptz(epoch_us(${local})) ELSE ${inZone} END`;
 }
 

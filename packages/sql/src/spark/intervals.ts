@@ -4,7 +4,8 @@
  */
 
 import { IS_UTC } from "../base/sql-text.js";
-import { instantAt, MICROSECONDS_PER_DAY } from "./instants.js";
+import { MICROSECONDS_PER_DAY } from "../types/first-instant.js";
+import { instantAt } from "./instants.js";
 import { failure, once } from "./templates.js";
 
 /** The forms in which DuckDB prints an interval with a unit below a day. */

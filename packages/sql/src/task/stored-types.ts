@@ -131,7 +131,7 @@ async function otherUnits(paths: readonly string[], columns: readonly TableColum
   return rows.flatMap(([path, schema]) =>
     durations.flatMap(({ name, units }): Refusal[] => {
       const own = durationUnits(String(schema)).get(name)?.join(", ") ?? units;
-      const problem = `column "${name}" counts time in ${own}, but in ${units} in the first file. ${SEPARATE_ADVICE}`;
+      const problem = `column "${name}" counts time in ${own}, but in ${units} in an earlier file. ${SEPARATE_ADVICE}`;
       return own === units ? [] : [[String(path), name, problem]];
     }),
   );

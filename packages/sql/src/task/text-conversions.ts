@@ -1,11 +1,12 @@
 /** DuckDB's CSV and JSON readers change values to make them fit a type. Such columns are read as text, and checked. */
 
 import { type CsvFindings, type NumberFormat, numberPatterns } from "volley/formats";
-import { quoteName, quoteString } from "../base/sql-text.js";
+import { IS_UTC, quoteName, quoteString } from "../base/sql-text.js";
 import { anyScalar, withText } from "../types/changed-values.js";
-import { decodedBytes } from "../types/declared-text.js";
+import { decodedText } from "../types/declared-text.js";
+import { firstInstantAt } from "../types/first-instant.js";
 import { canBeMisread, exactValue, fitsIfRounded, isMisread, isMisreadInFormat } from "../types/misread-text.js";
-import { type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
+import { INSTANT, type SqlType, scalarType, type TableColumn } from "../types/sql-type.js";
 import type { Conversions } from "./stored-types.js";
 
 const ADVICE = "Pass a schema with a type that holds it";
@@ -107,7 +108,7 @@ function conversionOf(
     const sql = own === undefined ? checkedValue(scalar, prefix) : `${convertedList([[name, scalar]])}[1]`;
     return { read, sql, check, scalar };
   }
-  const value = hasFormat ? parsedTime(text, type, format) : decodedBytes(text, type);
+  const value = hasFormat ? parsedTime(text, type, format) : decodedText(text, type, isChecked(INSTANT));
   const fail = failure(prefix, `CAST(${field} AS VARCHAR)`, type, format);
   const sql = test === undefined ? value : `CASE WHEN ${test} THEN ${fail} ELSE ${value} END`;
   return { read, sql, check, scalar: undefined };
@@ -172,7 +173,8 @@ export function columnsArgument(columns: readonly TableColumn[]): string {
 /** A time with an offset becomes UTC in a type without one, whatever the session's zone. */
 function parsedTime(text: string, { id }: SqlType, format: string): string {
   const parsed = `strptime(${text}, ${quoteString(format)})`;
-  return /%z/i.test(format) && id !== "TIMESTAMP_TZ" ? `timezone('UTC', ${parsed})` : parsed;
+  if (/%z/i.test(format)) return id === "TIMESTAMP_TZ" ? parsed : `timezone('UTC', ${parsed})`;
+  return id === "TIMESTAMP_TZ" ? `CASE WHEN ${IS_UTC} THEN ${parsed} ELSE ${firstInstantAt(parsed)} END` : parsed;
 }
 
 export function misreadPrefix(name: string): string {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { declaredText, decodedBytes } from "./declared-text.js";
+import { declaredText, decodedText } from "./declared-text.js";
 import { decimalOf, INSTANT, listType, mapType, scalarType, structType } from "./sql-type.js";
 
 const BLOB = scalarType("BLOB");
@@ -19,7 +19,7 @@ it.each([
 });
 
 it("decodes bytes in a struct that may be null", () => {
-  expect(decodedBytes("x", structType([{ name: "a", type: BLOB }]))).toMatch(
+  expect(decodedText("x", structType([{ name: "a", type: BLOB }]), false)).toMatch(
     /x IS NOT NULL.*from_base64\(struct_extract_at\(x, 1\)/,
   );
 });

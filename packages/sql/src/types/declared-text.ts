@@ -3,6 +3,7 @@
 import type { ValueType } from "volley/schema";
 import { INVALID_DATA_MARK } from "../base/duckdb.js";
 import { quoteName, quoteString } from "../base/sql-text.js";
+import { parsedTime } from "./misread-text.js";
 import { childType, type Field, isFloat, type SqlType } from "./sql-type.js";
 
 type Convert = (sql: string, scalar: SqlType, declared: ValueType | undefined) => string;
@@ -46,9 +47,12 @@ function isoInstant(value: string): string {
   return `CASE WHEN ${hasFourDigits} THEN replace(${text}, '000Z', 'Z') ELSE CAST(${value} AS VARCHAR) END`;
 }
 
-/** Returns `sql`, which has text in place of the bytes of `type`, with those decoded. */
-export function decodedBytes(sql: string, type: SqlType): string {
-  return mapScalars(sql, type, undefined, (value, { id }) => (id === "BLOB" ? `from_base64(${value})` : value));
+/** Returns `sql`, which has text in place of the bytes of `type` and perhaps of its instants, with those decoded. */
+export function decodedText(sql: string, type: SqlType, hasInstants: boolean): string {
+  return mapScalars(sql, type, undefined, (value, scalar) => {
+    if (scalar.id === "BLOB") return `from_base64(${value})`;
+    return hasInstants && scalar.id === "TIMESTAMP_TZ" ? parsedTime(value, scalar) : value;
+  });
 }
 
 /** Applies `convert` at any depth. A map of a zod schema becomes an array of pairs, unless it is a record. */

@@ -8,7 +8,7 @@ it.each([
   ["DOUBLE", true, "strlen(x) <= 15", "isinf"],
   ["TIMESTAMP_S", false, "\\d{0,}[1-9]", ".___Z"],
   ["TIMESTAMP_MS", true, "current_setting", "\\d{6,}"],
-  ["TIMESTAMP_TZ", true, "\\d{6,}[1-9]", "current_setting"],
+  ["TIMESTAMP_TZ", true, "\\d{6,}[1-9]", "ends_with"],
 ])("checks text for a %s, inferred: %s", (id, isInferred, has, lacks) => {
   const sql = isMisread("x", scalarType(id), isInferred);
   expect([sql.includes(has), sql.includes(lacks)]).toEqual([true, false]);

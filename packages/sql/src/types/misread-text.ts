@@ -7,6 +7,7 @@ import { ISO_DATE } from "volley/internal";
 import { BOOLEAN_TEXTS, CODE_TEXT, NUMBER_TEXT } from "volley/schema";
 import { IS_UTC, quoteString } from "../base/sql-text.js";
 import { isDateOrTimestamp } from "./changed-values.js";
+import { firstInstantAt } from "./first-instant.js";
 import { decimalDigits, isFloat, isInteger, isZoned, type SqlType, scalarType, type TypeId } from "./sql-type.js";
 
 /** Matches a time that is followed by an offset or by the name of a zone. */
@@ -57,9 +58,11 @@ export function isMisreadInFormat(text: string, type: SqlType, format: string): 
 }
 
 /** ISO 8601 allows a zone after the minutes, where DuckDB needs the seconds. */
-function parsedTime(text: string, type: SqlType): string {
+export function parsedTime(text: string, type: SqlType): string {
   const withSeconds = String.raw`regexp_replace(${text}, '^(.{11}\d\d:\d\d)([Z+-])', '\1:00\2')`;
-  return `coalesce(TRY_CAST(${text} AS ${type.sql}), TRY_CAST(${withSeconds} AS ${type.sql}))`;
+  const cast = `coalesce(TRY_CAST(${text} AS ${type.sql}), TRY_CAST(${withSeconds} AS ${type.sql}))`;
+  if (type.id !== "TIMESTAMP_TZ") return cast;
+  return `CASE WHEN ${IS_UTC} OR ${matches(text, ZONE)} THEN ${cast} ELSE ${firstInstantAt(`TRY_CAST(${text} AS TIMESTAMP)`)} END`;
 }
 
 function isChanged(text: string, value: string, type: SqlType, isInferred: boolean): string {

@@ -51,7 +51,7 @@ export interface TableColumn extends Field {
   readonly collatedType?: string;
   /** Set if its type is inferred from text that is not plain. See analysis/written-columns.ts. */
   readonly written?: Written | undefined;
-  /** The units of the durations in it, according to the first file. DuckDB reads them as plain integers. */
+  /** The units of the durations in it, according to the first file that has any. DuckDB reads them as plain integers. */
   readonly units?: string | undefined;
 }
 

@@ -9,6 +9,7 @@ import { fileChanged, networkReason } from "../file-errors.js";
 import type { FileReader, StreamRequest } from "../object-store.js";
 import { readAhead } from "../read-ahead.js";
 import { downloadTo } from "./download.js";
+import { checkedBody } from "./encoded-body.js";
 import { httpClient } from "./http-client.js";
 import { isTemporaryStatus, retryRequest, temporary, unanswered } from "./retry-request.js";
 
@@ -51,7 +52,7 @@ async function describeOnce(url: string, codec: InputCodec | undefined, director
       return { ...named, size, version: versionOf(response) };
     response = await get(url, {});
   }
-  const { copy, size, start } = await downloadTo(directory(), bodyOf(response, path), path);
+  const { copy, size, start } = await downloadTo(directory(), wholeBodyOf(response, url), path);
   const file = { ...named, size, version: versionOf(response), isSequential: true, copy };
   if (codec === undefined || ENCODING_TO_CODEC.get(encodingOf(response)) !== codec) return file;
   // A server may have compressed a compressed file once more, and `fetch` passes on an encoding that it does not know.
@@ -178,9 +179,8 @@ async function getVersion(file: InputFile, headers: Record<string, string>, sign
   throw fileChanged(file.path);
 }
 
-/** Resolves with a response whose status is 200, or for a range also 206 or 416. */
-async function get(location: string, given: Record<string, string>, signal?: AbortSignal): Promise<Response> {
-  const path = withoutSecrets(location);
+/** Moves the password of a URL to the headers. */
+function requestOf(location: string, given: Record<string, string>): { url: URL; headers: Headers } {
   const url = new URL(location);
   const headers = new Headers(given);
   // `fetch` adds this header itself to a request for a range.
@@ -193,6 +193,13 @@ async function get(location: string, given: Record<string, string>, signal?: Abo
     url.username = "";
     url.password = "";
   }
+  return { url, headers };
+}
+
+/** Resolves with a response whose status is 200, or for a range also 206 or 416. */
+async function get(location: string, given: Record<string, string>, signal?: AbortSignal): Promise<Response> {
+  const path = withoutSecrets(location);
+  const { url, headers } = requestOf(location, given);
   const response = await httpClient.fetch(url, { headers, signal: signal ?? null }).catch((error: unknown) => {
     throw unanswered(unreadable(path, networkReason(error)), error);
   });
@@ -230,6 +237,22 @@ async function* bodyOf(response: Response, path: string): AsyncGenerator<Uint8Ar
     if (response.body !== null) yield* response.body;
   } catch (error) {
     throw temporary(unreadable(path, networkReason(error)));
+  }
+}
+
+/** Like `bodyOf`, for a file whose size is not known yet, so that nothing else would show that it is cut short. */
+async function* wholeBodyOf(response: Response, location: string): AsyncGenerator<Uint8Array> {
+  const path = withoutSecrets(location);
+  const { url, headers } = requestOf(location, {});
+  const checked = checkedBody(response, url, headers);
+  if (checked === undefined) return yield* bodyOf(response, path);
+  try {
+    yield* checked;
+  } catch (error) {
+    throw unanswered(
+      unreadable(path, `its compressed body is cut short or unreadable: ${networkReason(error)}`),
+      error,
+    );
   }
 }
 

@@ -96,7 +96,8 @@ export function invalidText(
   return new VolleyError("INVALID_DATA", message, { cause, details: { path } });
 }
 
-export const ENCODING_ADVICE = 'Set the option encoding, for example to "windows-1252"';
+export const ENCODING_ADVICE =
+  'Set the option encoding, for example to "windows-1252". It applies to all files of the input, so read mixed ones with binaryFiles';
 
 function* encodeAll(strings: Iterable<string>): Generator<Uint8Array> {
   for (const text of strings) yield Buffer.from(text);

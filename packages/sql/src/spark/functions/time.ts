@@ -2,10 +2,11 @@
 
 import { VolleyError } from "volley";
 import { IS_UTC, PATTERN_MARK, quoteString } from "../../base/sql-text.js";
+import { MICROSECONDS_PER_DAY } from "../../types/first-instant.js";
 import { INSTANT, isFloat, isTimestamp, isZoned } from "../../types/sql-type.js";
 import { asDate, asInstant, asLocalTime, sparkCast } from "../casts.js";
 import { OFFSET_MARK, parsingSteps, printingSteps } from "../date-patterns.js";
-import { instantAt, localTimeAt, MICROSECONDS_PER_DAY } from "../instants.js";
+import { instantAt, localTimeAt } from "../instants.js";
 import { constantText, Operand, type Sql } from "../operand.js";
 import { fromText, type OnError, TRY_CAST } from "../parse-text.js";
 import { eachItem, failure, once } from "../templates.js";
