@@ -1,6 +1,15 @@
 /** Saves an RDD in a format. The driver determines the columns once, so that all files have the same ones. */
 
-import type { FileFormat, RDD, SaveCsvOptions, SaveMode, SaveParquetOptions, SaveResult, VolleyContext } from "volley";
+import type {
+  FileFormat,
+  RDD,
+  SaveCsvOptions,
+  SaveJsonOptions,
+  SaveMode,
+  SaveParquetOptions,
+  SaveResult,
+  VolleyContext,
+} from "volley";
 import { type Batch, CallSite, type Planner, saveFiles, type TaskOutput } from "volley/extend";
 import { keepableRows, mergeSmallPartitions } from "volley/internal";
 import {
@@ -28,7 +37,7 @@ import { findTableColumns } from "./table-columns.js";
 import { attemptWith, attemptWithoutColumns, type TrialWrite } from "./trial-write.js";
 
 /** The options of any writer of files. */
-type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & SaveParquetOptions;
+type SaveFileOptions = Omit<SaveCsvOptions, "compression"> & Pick<SaveJsonOptions, "array"> & SaveParquetOptions;
 
 const METHODS: Readonly<Record<FileFormat, string>> = {
   csv: "saveAsCsvFile",
@@ -44,6 +53,11 @@ const DESTINATIONS: Readonly<Record<FileFormat, Destination>> = {
   arrow: { ...ARROW, hasJson: true },
 };
 const DIRECTORY_NAME: Destination = { name: "partitionBy", holds: "text" };
+
+/** Programs open a file with such a name only in that format. */
+const BINARY_FORMAT =
+  /\.(zip|7z|rar|tar|tgz|tbz2|txz|xls[xmb]?|ods|docx?|pdf|sqlite|avro|orc|parquet|arrow|feather)(?:\.gz)?$/i;
+const OTHER_COMPRESSION = /\.(?:gzip|bgz|bz2|bzip2|zstd?|br|deflate|xz|lzma|lz4|lzo|lzf|snappy|sz)$/i;
 
 /** Takes the place of the layout, if the task must find that. */
 interface PendingLayout {
@@ -106,7 +120,9 @@ export function saveSettings(format: FileFormat, method: string, options: SaveFi
     sep,
     nullValue,
     ...(options.forSpreadsheet && { forSpreadsheet: true }),
+    ...(options.array && { array: true }),
   };
+  if (options.array && options.singleFile !== true) throw invalidOptions(method, "array needs singleFile: true");
   if (settings.schema !== undefined) requireStorableRows(typeOfSchema(settings.schema, "out"), settings, method);
   warnOfRepeatedTransforms(settings.schema, "writer", method);
   return options.singleFile === true ? singleFileSettings(settings, path, method) : settings;
@@ -136,8 +152,14 @@ export async function trialSave(
 /** Readers tell a compressed text file by its name, so the name decides the compression. */
 function singleFileSettings(settings: SaveSettings, path: string, method: string): SaveSettings {
   if (settings.partitionBy.length > 0) throw invalidOptions(method, "singleFile cannot be combined with partitionBy");
+  const named = BINARY_FORMAT.exec(path)?.[1]?.toLowerCase();
+  if (named !== undefined && named.replace("feather", "arrow") !== settings.format)
+    throw invalidOptions(
+      method,
+      `${path} names a .${named} file, which this save does not write. Use .${settings.format}`,
+    );
   if (settings.format === "parquet") return settings;
-  if (/\.(?:bz2|zst)$/i.test(path))
+  if (OTHER_COMPRESSION.test(path))
     throw invalidOptions(method, `${path} names a compression that Volley cannot write; use .gz`);
   if (/\.gz$/i.test(path)) return { ...settings, compression: "gzip" };
   if (settings.compression !== undefined)

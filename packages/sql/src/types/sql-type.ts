@@ -51,7 +51,7 @@ export interface TableColumn extends Field {
   readonly collatedType?: string;
   /** Set if its type is inferred from text that is not plain. See analysis/written-columns.ts. */
   readonly written?: Written | undefined;
-  /** The units of the durations in it, according to the first file. DuckDB reads them as plain integers. */
+  /** The units of the durations in it, according to the first file that has any. DuckDB reads them as plain integers. */
   readonly units?: string | undefined;
 }
 
@@ -62,6 +62,8 @@ export interface Written {
   readonly doubt?: string;
   /** Set if the format is only one of two readings, so that no query may read the values. It names the remedy. */
   readonly twoReadings?: string | undefined;
+  /** Set if it is text only because a query uses it as text. */
+  readonly inferredType?: SqlType;
   /** Identifies the column among the files that an action reads. */
   readonly key?: string;
 }
