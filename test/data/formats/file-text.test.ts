@@ -103,3 +103,13 @@ it.each([
   await rows.write.parquet(path);
   expect([await session.read.parquet(path).dtypes(), await rows.dtypes()]).toEqual([before, before]);
 });
+
+it("a cleaned text can be cast in an aggregate, also if it is the first column", async () => {
+  const euros = F.regexpReplace(F.regexpReplace("price", "[^0-9,]", ""), ",", ".").cast("double");
+  expect(await orders().select("price").agg(F.sum(euros).alias("total")).collect()).toEqual([{ total: 1217.25 }]);
+});
+
+it("a text function in a lambda gets the file's text of a column outside it", async () => {
+  const labels = F.transform(F.array(F.lit("a")), (item) => F.concatWs(" ", item, "price"));
+  expect(await orders().select(labels.alias("labels")).first()).toEqual({ labels: ["a 12,50"] });
+});

@@ -17,6 +17,8 @@ interface Expression extends BoundExpression {
   readonly children?: readonly Expression[];
   readonly case_checks?: readonly { readonly when_expr: Expression; readonly then_expr: Expression }[];
   readonly else_expr?: Expression;
+  readonly function_data?: BoundExpression["function_data"] & { readonly lambda_expr?: Expression };
+  readonly lambda_expr?: Expression;
   readonly qname?: { readonly path: readonly string[] };
 }
 
@@ -69,6 +71,8 @@ export class UseFinder implements WrittenUses {
   readonly withPattern = new Set<TableColumn>();
   readonly asValue = new Set<TableColumn>();
   readonly #marked: Marks[] = [];
+  /** The argument that each reference in a lambda stands for, or undefined for a parameter. Its index is not one of the input. */
+  readonly #referenceToCaptured = new Map<Expression, Expression | undefined>();
   readonly #commonTables = new Map<number | undefined, Outputs>();
 
   /** Returns the alias of the expression that stands for these columns in a plan. */
@@ -118,7 +122,8 @@ export class UseFinder implements WrittenUses {
   }
 
   #inspect(parts: unknown, input: Outputs): void {
-    const expressions = findAll(parts, (node): node is Expression => "expression_class" in node);
+    const expressions = expressionsIn(parts);
+    for (const expression of expressions) this.#noteLambda(expression);
     // The order of `mode` only chooses among equally frequent values, each of which is a right answer.
     const tieBreakers = expressions.filter(({ qname }) => qname?.path.at(-1) === "mode").flatMap(sortKeysIn);
     for (const key of sortKeysIn(parts)) if (!tieBreakers.includes(key)) this.#order(key.expression, input);
@@ -133,12 +138,24 @@ export class UseFinder implements WrittenUses {
     }
   }
 
+  /** DuckDB passes the columns that a lambda uses as further arguments of its function. */
+  #noteLambda({ children = [], function_data }: Expression): void {
+    const at = children.findIndex(({ lambda_expr }) => lambda_expr !== undefined);
+    const captured = children.slice(at + 1);
+    for (const inner of expressionsIn([children[at]?.lambda_expr, function_data?.lambda_expr])) {
+      const same = captured.find(({ alias }) => alias !== undefined && alias === inner.alias);
+      if (inner.type === "BOUND_REF") this.#referenceToCaptured.set(inner, same);
+    }
+  }
+
   #order(expression: Expression | undefined, input: Outputs): void {
     for (const column of this.#marksOf(expression, input))
       if (column.written?.doubt !== undefined) this.ordered.add(column);
   }
 
   #marksOf(expression: Expression | undefined, input: Outputs): Marks {
+    if (expression !== undefined && this.#referenceToCaptured.has(expression))
+      return this.#marksOf(this.#referenceToCaptured.get(expression), input);
     if (expression?.type === "BOUND_REF") return input.columns[expression.index ?? 0] ?? [];
     if (expression?.alias?.startsWith(MARK)) return this.#marked[Number(expression.alias.slice(MARK.length))] ?? [];
     const [first = [], ...others] = valuesOfCase(expression).map((value) => this.#marksOf(value, input));
@@ -165,6 +182,10 @@ function orderedOperands({ type, qname, children = [] }: Expression): readonly E
   const name = qname?.path.at(-1) ?? "";
   if (ORDERS.test(type) || ORDERING_FUNCTIONS.test(name)) return children;
   return ORDERING_BY.test(name) ? children.slice(1, 2) : [];
+}
+
+function expressionsIn(parts: unknown): Expression[] {
+  return findAll(parts, (node): node is Expression => "expression_class" in node);
 }
 
 /** Returns the branches of a CASE that are not null. If all are one column, the CASE only turns some of its values into null. */
