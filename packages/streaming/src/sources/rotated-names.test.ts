@@ -18,6 +18,7 @@ it.each([
   ["app.log", "app__2026-03-01_00-00-00.log", true],
   ["app.log", "app.log", false],
   ["orders.csv", "orders-2.csv", false],
+  ["orders.csv", "orders-000002.csv", false],
   ["orders.csv", "orders_2026.csv", false],
   ["orders.csv", "orders-12345.csv.gz", false],
   ["app.log", "app.log.copy", false],

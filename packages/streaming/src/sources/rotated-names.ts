@@ -2,8 +2,8 @@
 
 import { supportedCodecOf } from "volley/internal";
 
-/** A counter after a dot, or a date of at least six digits after a separator. Only extensions may follow. `orders-2.csv` has neither. */
-const SUFFIX = /(?:\.|[._-]+(?=(?:\d[._:T-]?){6}))(?=(\d[\d._:T-]*?)((?:\.[a-z]\w*)*)$)/gi;
+/** A counter after a dot, or a date of at least six digits after a separator. Only extensions may follow. `orders-000002.csv` has neither. */
+const SUFFIX = /(?:\.|[._-]+(?!00)(?=(?:\d[._:T-]?){6}))(?=(\d[\d._:T-]*?)((?:\.[a-z]\w*)*)$)/gi;
 /** A longer number is a year or a date, which no rotation changes. */
 const COUNTER = /^(.*\.)(\d{1,3})((?:\.[a-z]\w*)*)$/i;
 
