@@ -12,8 +12,8 @@ export function layoutOfRecords({ pathColumn }: ReadSettings) {
       const shownPath = ({ file }: FileRange) => [file.path, withoutSecrets(file.path)] as const;
       return { ...model, ranges, shownPaths: pathColumn === undefined ? undefined : new Map(ranges.map(shownPath)) };
     },
-    settledIn({ reference, findings }: InputPartition) {
-      const formats = { formats: findings?.formats, sep: findings?.sep };
+    settledIn({ reference, findings, sampledSep }: InputPartition) {
+      const formats = { formats: findings?.formats, sep: sampledSep };
       // A single file has no reference, and gets the rows that it has as the reference of others.
       const alone = reference && ([reference.path, formats] as const);
       return { settled: { ...formats, columns: reference?.columns, later: reference?.later }, alone };

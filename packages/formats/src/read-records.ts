@@ -528,11 +528,9 @@ async function planPartitions(
         }),
       )
     : [];
-  const model = {
-    ranges: [],
-    reference,
-    ...((findings.formats.length > 0 || findings.sep !== undefined) && { findings }),
-  };
+  const { sep: sampledSep, ...found } = findings;
+  const hasFound = found.formats.length > 0 || found.isSepFound;
+  const model = { ranges: [], reference, ...(hasFound && { findings: found }), sampledSep };
   const { splitOf } = layoutOfRecords(settings);
   const partitionsOf = (some: readonly FileRange[]) => pack(some, files, packedMin).map((each) => splitOf(each, model));
   return {

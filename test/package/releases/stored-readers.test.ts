@@ -1,6 +1,6 @@
 /**
  * stored-readers.gz has the inputs of reader-inputs.ts, what 45e32fad stored for stored-readers.mjs and stored-records.mjs, and
- * what a8bf69ec stored for the latter. A plan has the absolute paths of its inputs, so the programs reach them through a path
+ * what a8bf69ec stored for the latter. stored-csv.gz has what 45e32fad stored for stored-csv.mjs. A plan has the absolute paths of its inputs, so the programs reach them through a path
  * that is the same in every directory. Only Linux has one.
  */
 
@@ -29,9 +29,9 @@ const HERE = "/proc/self/cwd";
 const FORMATS = ["csv", "json", "parquet", "arrow", "delta"];
 type Results = Record<string, { rows: number[]; seen: number; bad: number; warnings: string[] }>;
 
-function restore() {
+function restore(recording = "stored-readers.gz") {
   const cwd = temporaryDirectory();
-  restoreFiles(new URL("stored-readers.gz", import.meta.url), cwd);
+  restoreFiles(new URL(recording, import.meta.url), cwd);
   const files = () => globSync("**/*", { cwd }).sort();
   for (const path of files()) utimesSync(join(cwd, path), 1000, 1000);
   async function run(program: string, output: string, ...more: string[]): Promise<string> {
@@ -54,6 +54,13 @@ describe.runIf(process.platform === "linux")("the directories of durable", () =>
     const { files, run } = restore();
     const before = files();
     await run("stored-readers.mjs", "readers");
+    expect(files()).toEqual(before);
+  });
+
+  it("of 0.2.0 serve CSV files with numbers, whatever their separator", async () => {
+    const { files, run } = restore("stored-csv.gz");
+    const before = files();
+    await run("stored-csv.mjs", "csv");
     expect(files()).toEqual(before);
   });
 

@@ -12,8 +12,8 @@ import { VOLATILE_FIELDS } from "../fingerprint/envelope-hash.js";
 import type { SourceStore } from "../sources/source-store.js";
 import { isSource, isStableSource } from "./durable-lineage.js";
 
-/** A presigned URL has another query in each run. */
-const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs"];
+/** A presigned URL has another query in each run. The separator of CSV follows from the files, and 0.2.0 has not hashed it. */
+const IGNORED_FIELDS = [...VOLATILE_FIELDS, "url", "modifiedMs", "sampledSep"];
 
 interface InputParts {
   readonly metadata: PlanMetadata;

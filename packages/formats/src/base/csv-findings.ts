@@ -18,7 +18,7 @@ export interface CsvFindings {
   readonly withPoints?: readonly string[] | undefined;
   /** The separator of the sampled files. It is undefined if no column needed a sample. */
   readonly sep?: string | undefined;
-  /** Checkpoints of 0.2.0 have this instead of `sep`: whether that separator had to be found. */
+  /** Whether that separator had to be found. The checkpoints and the durable rows of 0.2.0 have only this. */
   readonly isSepFound?: boolean | undefined;
 }
 

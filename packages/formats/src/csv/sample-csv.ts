@@ -76,8 +76,10 @@ export async function sampleCsv(
     });
   });
   // The formats of a stream belong to the separator with which they were first seen.
+  const { isSepFound } = known.formats.length > 0 ? known : description;
   const firstSep = known.formats.length > 0 ? sepOfStream(known, description) : sep;
-  return { formats, ...(withPoints.size > 0 && { withPoints: [...withPoints] }), sep: firstSep };
+  const points = withPoints.size > 0 && { withPoints: [...withPoints] };
+  return { formats, ...points, ...(isSepFound && { isSepFound }), sep: firstSep };
 }
 
 /** If a checkpoint lacks the separator, it is that of the next file, unless only one of them had to be found. */

@@ -42,6 +42,8 @@ export interface InputPartition {
   readonly ranges: readonly FileRange[];
   readonly reference: ReferenceColumns | undefined;
   readonly findings?: CsvFindings;
+  /** The `sep` of the findings. It stands apart, because the hash of the partitions that `durable` has stored must not change. */
+  readonly sampledSep?: string | undefined;
   /** For `pathColumn`, the paths of the files without the secrets that a URL may have. */
   readonly shownPaths?: ReadonlyMap<string, string> | undefined;
 }
@@ -92,11 +94,12 @@ export function* readRowsOrBad<Input>(read: (input: Input, badRecords: BadRecord
 
 export function readRanges(
   settings: ReadSettings,
-  { ranges, reference, findings, shownPaths }: InputPartition,
+  { ranges, reference, findings: found, sampledSep, shownPaths }: InputPartition,
   badRecords: BadRecords,
   usedFields?: readonly string[],
   usedParts?: UsedParts,
 ): Iterable<unknown> {
+  const findings = { formats: [], ...found, sep: sampledSep };
   const context = { ...readContext(settings, usedFields, usedParts), reference, findings, badRecords };
   const readPlain = (range: FileRange) =>
     badRecords.watch(range, readerOf(settings).read(range, context, settings.csv ?? settings));
