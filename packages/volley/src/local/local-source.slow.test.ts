@@ -57,7 +57,7 @@ describe("executor processes", () => {
   it("receive their configuration over IPC, with directories below the application's", async () => {
     const out = join(directory, "config.json");
     const entry = program(
-      `import { writeFileSync } from "node:fs"; process.once("message", (m) => { writeFileSync(${JSON.stringify(out)}, JSON.stringify({ m, argv: process.argv, env: process.env })); process.exit(0); });`,
+      `import { writeFileSync } from "node:fs"; let first; process.on("message", (m) => { first ??= m; if (m.type !== "config") return; writeFileSync(${JSON.stringify(out)}, JSON.stringify({ first, m, argv: process.argv, env: process.env })); process.exit(0); });`,
     );
     const source = new LocalSource(
       { entry, slots: 3, memoryMiB: 64, decommissionMs: 0, host: "127.0.0.1", parentDir: directory },
@@ -66,7 +66,8 @@ describe("executor processes", () => {
     const { watch, exited } = watched();
     source.start(startRequest("0"), watch);
     expect(await exited).toBe("exit code 0");
-    const { m, argv, env } = JSON.parse(readFileSync(out, "utf8")) as {
+    const { first, m, argv, env } = JSON.parse(readFileSync(out, "utf8")) as {
+      first: { type: string; config: Record<string, unknown> };
       m: { config: Record<string, unknown> };
       argv: string[];
       env: object;
@@ -78,7 +79,9 @@ describe("executor processes", () => {
       localDir: join(source.directory, "executor-0"),
       applicationDir: source.directory,
     });
-    expect(JSON.stringify([argv, env])).not.toContain("s".repeat(32));
+    expect(first).toMatchObject({ type: "prepare", config: { executorId: "0", slots: 3 } });
+    expect(m.config).toMatchObject(first.config);
+    expect(JSON.stringify([first, argv, env])).not.toContain("s".repeat(32));
     await source.stopAll("test");
     expect(existsSync(source.directory)).toBe(false);
   });
