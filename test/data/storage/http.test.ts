@@ -41,7 +41,7 @@ const server = createServer(({ url = "", headers }, response) => {
     const whole = (query === "br" ? brotliCompressSync : gzipSync)(body);
     return void response.writeHead(200, { "content-encoding": query }).end(whole.subarray(0, whole.length >> 1));
   }
-  if (kind === "private" && name === "b.txt.gz")
+  if (kind === "private" && name === "encoded.txt")
     return void response.writeHead(200, { "content-encoding": "gzip" }).end(body);
   if (kind === "transcoded")
     return void response.writeHead(200, { "x-goog-stored-content-encoding": "gzip" }).end(gunzipSync(body));
@@ -113,7 +113,8 @@ it.each(["gzip", "br"])("refuses a body that is cut short inside its %s encoding
 });
 
 it("sends the password and the query for an encoded body", async () => {
-  expect(await vc.textFile(`http://me:hush@${host}/private/b.txt.gz?token=hush`).collect()).toEqual(["x", "y"]);
+  files.set("encoded.txt", gzipSync("x\ny\n"));
+  expect(await vc.textFile(`http://me:hush@${host}/private/encoded.txt?token=hush`).collect()).toEqual(["x", "y"]);
 });
 
 it("reads compressed and empty files, and retries temporary failures", async () => {
