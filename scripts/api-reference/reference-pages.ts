@@ -95,6 +95,7 @@ function sqlPage(sql: ReferenceTables): string {
     "## DataFrames",
     sql.methods("DataFrame", "df"),
     sql.methods("GroupedData", "grouped"),
+    sql.members("Option of `show`", ["ShowOptions"]),
     sql.members("Option of `dropna`", ["DropnaOptions"]),
     sql.members("Option of `fillna` and `replace`", ["SubsetOptions"]),
     sql.members("Option of an action that returns rows", ["RowOptions"]),

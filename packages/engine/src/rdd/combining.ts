@@ -72,7 +72,7 @@ export abstract class Combining<T> extends RddBase {
       create: undefined,
       mergeValue: f,
       mergeCombiners: f,
-      neverMerges,
+      ...(neverMerges && { neverMerges }),
       ...(refusal && { refusal }),
     };
     return derive(this, site, (make, parent) => combineByKey(make, parent, aggregator, partitioner, !neverMerges));
