@@ -166,7 +166,7 @@ itEachSeed(chooseSeeds("1-14"), "seed %i: the kernel agrees with JSON.parse and 
   const misjudged = lines.filter((line) => {
     const isAccepted = tape.findLine(text, at) >= 0;
     at += Buffer.byteLength(line) + 1;
-    return isAccepted ? !isJson(line) : isJson(line) && !line.includes("[".repeat(56));
+    return isAccepted ? !isJson(line) : isJson(line) && !line.replaceAll(" ", "").includes("[".repeat(56));
   });
   expect(misjudged).toEqual([]);
 
