@@ -27,9 +27,9 @@ const MARK = "~~";
 export function toJsonTexts(values: readonly unknown[], invalid: Invalid): string[] {
   const marked: unknown[] = [];
   for (const value of values) marked.push(toJson(value, "", 0, invalid), MARK);
-  const texts = `${JSON.stringify(marked).slice(1, -1)},`.split(`,"${MARK}",`).slice(0, -1);
+  const strings = `${JSON.stringify(marked).slice(1, -1)},`.split(`,"${MARK}",`).slice(0, -1);
   // There are more pieces only if a list in a value has the mark too.
-  return texts.length === values.length ? texts : values.map((_, at) => JSON.stringify(marked[2 * at]));
+  return strings.length === values.length ? strings : values.map((_, at) => JSON.stringify(marked[2 * at]));
 }
 
 function toJson(value: unknown, path: string, depth: number, invalid: Invalid): unknown {

@@ -56,6 +56,16 @@ it("it does so after durable and after a checkpoint, which cut the lineage", asy
     expect((await rows.toArrow({ schema })).get(0).v).toBe(12);
 });
 
+it("the saved files are read with the output side of the schema", async () => {
+  const schema = z.object({ v: euros });
+  const [parquet, csv] = [newPath(), newPath()];
+  await read(schema, 250).saveAsParquetFile(parquet, { schema });
+  await read(schema, 250).saveAsCsvFile(csv, { schema });
+  const options = { schema: z.output(schema) };
+  expect(await vc.parquetFile(parquet, options).collect()).toEqual([{ v: 2.5 }]);
+  expect(await vc.csvFile(csv, options).collect()).toEqual([{ v: 2.5 }]);
+});
+
 it("the checks and the stored type of the output still apply", async () => {
   const schema = z.object({ v: euros.refine((amount) => amount > 0, "not positive").meta({ stored: "float32" }) });
   const rows = read(schema, 1200);

@@ -6,8 +6,8 @@ import { writeAirportsTable } from "../../../examples/data/iceberg.ts";
 
 export async function writeReaderInputs(directory: string): Promise<void> {
   await using vc = await VolleyContext.create({ master: "local[1]", logLevel: "silent" });
-  const texts = { text: "Ada,Bo\nCy\n", csv: "name,id\nAda,1\n", json: '{"name":"Ada"}\n' };
-  for (const [format, text] of Object.entries(texts)) {
+  const formatToText = { text: "Ada,Bo\nCy\n", csv: "name,id\nAda,1\n", json: '{"name":"Ada"}\n' };
+  for (const [format, text] of Object.entries(formatToText)) {
     mkdirSync(`${directory}/${format}`, { recursive: true });
     for (const name of ["a", "b"]) writeFileSync(`${directory}/${format}/${name}.txt`, text);
   }

@@ -27,10 +27,10 @@ it.each([
 ])("keeps $chosen of $stored for the files $files", ({ files, stored, chosen, others }) => {
   const listed = Array.from(files, (key) => ({ path: key, key, start: 0, end: SIZE }));
   const kept = keepPartitions(listed, stored.split(" ").map(candidateOf));
-  const texts = kept.partitions.map(({ file, pieces, from }) => {
+  const strings = kept.partitions.map(({ file, pieces, from }) => {
     const [start = 0, length = 0] = pieces[0] ?? [];
     const range = length === SIZE ? "" : `${start}-${start + length}`;
     return `${from ? "" : "?"}${files.slice(file, file + pieces.length)}${range}`;
   });
-  expect([texts.join(" "), Array.from(kept.others, (index) => files[index]).join("")]).toEqual([chosen, others]);
+  expect([strings.join(" "), Array.from(kept.others, (index) => files[index]).join("")]).toEqual([chosen, others]);
 });

@@ -31,6 +31,6 @@ it("reads one to four digits at once, whatever precedes them", () => {
   const numbers = [...Array(10_000).keys(), "007"].map(String);
   expect(numbers.map(read)).toEqual(numbers.map(Number));
   const others = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte)).filter((one) => !/\d/.test(one));
-  const texts = others.flatMap((one) => [one, `1${one}`, `${one}1`, `1${one}11`, `${one}999`]);
-  expect(["", "12345", ...texts].filter((text) => read(text) !== -1)).toEqual([]);
+  const strings = others.flatMap((one) => [one, `1${one}`, `${one}1`, `1${one}11`, `${one}999`]);
+  expect(["", "12345", ...strings].filter((text) => read(text) !== -1)).toEqual([]);
 });

@@ -43,7 +43,7 @@ export class CsvIndex {
   }
 
   /**
-   * Whether the line that begins at `at` has no quote or escape, and lies in one piece. Its fields then end at consecutive
+   * Whether the line that begins at `at` has no quote or escape, and is stored in one piece. Its fields then end at consecutive
    * entries. Lines must be visited in their order.
    */
   findPlainLine(text: Uint8Array, at: number): boolean {

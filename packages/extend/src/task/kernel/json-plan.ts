@@ -28,14 +28,14 @@ export function encodePlan(plan: JsonPlan): { bytes: Uint8Array; root: number } 
   const addNode = ({ fields, keys, item }: JsonPlan): number => {
     if (item !== undefined) return addWords([layout.ITEMS, addNode(item)]);
     if (fields === undefined) return 0;
-    const texts = fields.map(([name]) => keyBytes(name));
-    const sorted = [...texts.keys()].sort(
-      (a, b) => texts[a]!.length - texts[b]!.length || texts[a]!.compare(texts[b]!),
+    const encodedKeys = fields.map(([name]) => keyBytes(name));
+    const sorted = [...encodedKeys.keys()].sort(
+      (a, b) => encodedKeys[a]!.length - encodedKeys[b]!.length || encodedKeys[a]!.compare(encodedKeys[b]!),
     );
     const keyWords = fields.flatMap(([, child], field) => {
       const words = new Array<number>(layout.KEY_WORDS);
-      words[layout.KEY_LENGTH] = texts[field]!.length;
-      words[layout.KEY_TEXT] = add(texts[field]!);
+      words[layout.KEY_LENGTH] = encodedKeys[field]!.length;
+      words[layout.KEY_TEXT] = add(encodedKeys[field]!);
       words[layout.KEY_NODE] = addNode(child);
       words[layout.KEY_SORTED] = sorted[field]!;
       return words;
